@@ -27,7 +27,7 @@ test.each([
   ["gives up for good", [call(11, 13, { outcome: "cancelled" })], { cancelled: 1, servedAgainMs: Number.POSITIVE_INFINITY }],
   [
     "fails beside another client",
-    [call(11, 11, { outcome: "failed" }), call(12, 12, { agent: "b" }), call(14, 14)],
+    [call(11, 11, { outcome: "failed" }), call(12, 12, { instance: "b" }), call(14, 14)],
     { servedAgainMs: 4_000 },
   ],
   ["waits for a lock", [call(1, 19, { expects: "nothing" })], { calls: 1, longestWait: undefined, servedAgainMs: undefined }],
@@ -65,7 +65,7 @@ test.each([
   ["a success between them", [fail(1, "a/1"), call(3, 3, { key: "a/2" }), fail(5, "a/3")], ""],
   ["a success below another prefix", [fail(1, "app/a/1"), call(3, 3, { key: "app/beat" }), fail(5, "app/a/3")], "4 s of app/a/*"],
   ["a success of another method", [fail(1, "a/1"), call(3, 3, { key: "a/1", method: "Range" }), fail(5, "a/1")], "4 s of a/1"],
-  ["a success of another client", [fail(1, "a/1"), call(3, 3, { key: "a/1", agent: "b" }), fail(5, "a/1")], "4 s of a/1"],
+  ["a success of another client", [fail(1, "a/1"), call(3, 3, { key: "a/1", instance: "b" }), fail(5, "a/1")], "4 s of a/1"],
   [
     "refused watches",
     [fail(1, "a/1", { method: "Watch" }), call(2, 2, { method: "Range", key: "b/" }), fail(3, "a/1", { method: "Watch" })],
@@ -85,9 +85,9 @@ test.each([
   ["rare calls that fail by chance", [fail(1, "a"), fail(15, "a"), fail(29, "a")], ""],
   ["rare calls that fail while their master is faulty", [101, 115, 129].map((second) => fail(second, "a")), "28 s of a"],
   [
-    "a call that another master serves between them",
+    "a call of another method that another master serves between them",
     [fail(101, "a"), call(110, 110, { master: "m2", method: "Range" }), fail(115, "a")],
-    "",
+    "14 s of a",
   ],
   ["the end of the fault between them", [fail(145, "a"), fail(155, "a")], ""],
   ["a very long silence between them", [fail(101, "a"), fail(140, "a")], ""],

@@ -8,47 +8,65 @@ import { formatChaosReport } from "../../src/cli/chaos/report.ts";
 import { PLAIN } from "../../src/cli/style.ts";
 import type { FaultRecord } from "../../src/faults/chaos/index.ts";
 import { Injector } from "../../src/faults/injector/index.ts";
-import { JournalReader, startJournalFile } from "../../src/faults/journal/index.ts";
+import { type JournalEntry, JournalReader, startJournalFile } from "../../src/faults/journal/index.ts";
 import { ResponseReporter } from "../../src/faults/store/responses.ts";
 import { singleKeyScope } from "../../src/faults/table/index.ts";
 import { decide } from "../../src/faults/verdict/index.ts";
 import { utf8 } from "../../src/lib/base/index.ts";
 import { createNodeClock } from "../../src/lib/host/node/index.ts";
 import { EtcdError } from "../../src/store/etcd/api/index.ts";
-import { ClientStats } from "../../src/testing/chaos/client.ts";
 import { collectEvidence } from "../../src/testing/chaos/index.ts";
+import { Judges } from "../../src/testing/chaos/judges.ts";
 
-const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
+const APP = "service:app";
+const SUBJECT = { side: "store", user: "root", instance: APP, verb: "put", resource: "a", subresource: "", name: "" } as const;
 const READ = { kind: "read", shown: [] } as const;
 const END_MS = 5_000;
 const POLICY = { isStrict: true, requiresVerdict: true, failOn: [], allow: [], hasMaxWait: false, namedFaults: [], groupedFaults: [] };
 
-/** Returns the text of a run's report, if the relay and the history have nothing to add to the journals. */
-async function reportOf(tally: ClientStats, faults: readonly FaultRecord[], { endMs = END_MS, journalProblem = "" } = {}): Promise<string> {
-  await tally.evaluateRemainingWatches(endMs);
-  tally.finish(endMs);
+type CountEvents = ConstructorParameters<typeof Judges>[0]["countEvents"];
+
+/** The only service is called "app". The relay sees it served at 4 s, and the quorum is probed. */
+function newTally(faults: readonly FaultRecord[] = [], countEvents: CountEvents = () => Promise.reject(new Error("no master"))) {
+  const judges = new Judges({ instances: [APP], faults, maxWaitMs: undefined, countEvents, findMaster: (journal) => journal });
+  const call = {
+    side: "store",
+    instance: APP,
+    method: "Put",
+    key: "a",
+    expects: "response",
+    outcome: "answered",
+    startMs: 4_000,
+    endMs: 4_000,
+  };
+  const batch = { atMs: 4_000, ended: [call], waiting: [], connections: [], stalls: [], notSeen: [], refusals: [], ownResets: 0 };
+  judges.add({ kind: "batch", batch: batch as never });
+  judges.add({ kind: "probe", state: { revision: 1, leases: [] }, startMs: 0, endMs: 0 });
+  return { judges, add: (entry: JournalEntry) => judges.add({ kind: "entry", entry }) };
+}
+
+/** Returns the text of a run's report. The command exits with 0 at the end, unless it is a server. */
+async function reportOf({ judges }: ReturnType<typeof newTally>, faults: readonly FaultRecord[], more = {}): Promise<string> {
+  const { endMs, journalProblem, isServer, isTestSuite } = {
+    endMs: END_MS,
+    journalProblem: "",
+    isServer: false,
+    isTestSuite: false,
+    ...more,
+  };
+  if (!isServer) judges.add({ kind: "exit", instance: APP, errorCode: 0, atMs: endMs });
+  judges.add({ kind: "end", atMs: endMs, isCutShort: false });
+  await judges.finishWatches(endMs);
   const report = {
     ...{ seed: 1, startMs: 0, endMs, faults, coverage: {}, masters: [], leaders: [], masterProblems: [], application: undefined },
-    relay: {
-      callCount: 1,
-      lastAnsweredMs: 4_000,
-      ownResets: 0,
-      byFault: [],
-      marks: [],
-      disconnections: [],
-      bypassers: [],
-      notSeen: [],
-      refusals: [],
-    },
     audit: { lost: 0, examples: [], uncheckedReasons: [], rounds: 1 },
     journalProblem: journalProblem || undefined,
-    client: tally.summary,
+    ...judges.conclude(endMs),
   };
-  const verdict = decide(collectEvidence(report, 0), POLICY);
+  const verdict = decide(collectEvidence(report, { code: 0, wasInterrupted: false, isTestSuite }), { ...POLICY, endsWhenCovered: false });
   return formatChaosReport(PLAIN, { report, jobs: [report], verdict, command: [], exitCode: 0, replayCommand: () => "" });
 }
 
-const newTally = (faults: readonly FaultRecord[] = []) => new ClientStats(faults, () => Promise.reject(new Error("no master")));
 const response = (atMs: number, more = {}) => ({ kind: "response", isWrite: false, isError: false, atMs, source: "m1", ...more }) as const;
 
 let folder: string;
@@ -111,17 +129,19 @@ test.each([
   const faults = [{ ...CUT, name: "overload", endMs }];
   const tally = newTally(faults);
   tally.add(response(900));
+  tally.add({ ...SUBJECT, kind: "fault", fault: "overload", atMs: 1_200, source: "m1" });
   expect(await reportOf(tally, faults)).toMatch(words);
 });
 
-test("a fault after the last response is not judged, and a broken rule of conduct fails the run", async () => {
+test("a server that is not served after a fault is not judged, and a broken rule of conduct fails the run", async () => {
   const faults = [CUT, { ...CUT, name: "kill", startMs: 4_500, endMs: 4_800, healedMs: 4_900 }];
   const tally = newTally(faults);
   tally.add(response(1_000));
   for (let i = 0; i < 20; i++) tally.add({ ...SUBJECT, kind: "write", outcome: "failed", changed: [], atMs: 3_000 + i, source: "m1" });
-  const text = await reportOf(tally, faults);
+  const text = await reportOf(tally, faults, { isServer: true });
   expect(text).toMatch(/^ +✗ failed \(1 failure\).*\n +✗ no-backoff: app repeated "put a" 20 times.*fault 1 \(cut\)/);
-  expect(text).toMatch(/1 cut .* ok +FAILED +- .*\n +2 kill .* \? +\? +- .*\n +\? in fault 2: nothing showed how a client fared/);
+  expect(text).toMatch(/1 cut .* ok +FAILED +- .*\n +2 kill .* \? +- +- /);
+  expect(text).toContain("not judged: gave-up: app fell silent; fault 2");
 });
 
 test("a resumption whose history cannot be read leaves the run without a verdict", async () => {
@@ -132,7 +152,7 @@ test("a resumption whose history cannot be read leaves the run without a verdict
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   tally.add({ ...opened, present: 9, atMs: 2_000, source: "m2" });
   const text = await reportOf(tally, [CUT]);
-  expect(text).toMatch(/no verdict.*\n.*not judged: the history could not be read: no master/);
+  expect(text).toMatch(/no verdict.*\n(.*\n)*.*not judged: the history could not be read: no master/);
 });
 
 test.each([
@@ -144,8 +164,8 @@ test.each([
   tally.add({ ...watch, kind: "watch opened", present: 3, atMs: 1_000, source });
   tally.add({ ...watch, kind: "watch ended", how: "by the client", atMs: 2_000, source });
   tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 2_100, source: "m3" });
-  await tally.evaluateRemainingWatches(END_MS);
-  expect(tally.summary.watches.verdicts.fine).toBe(count);
+  await tally.judges.finishWatches(END_MS);
+  expect(tally.judges.conclude(END_MS).client.watches.verdicts.fine).toBe(count);
 });
 
 test("a line break in a client's names adds no line to the report", async () => {
@@ -154,6 +174,7 @@ test("a line break in a client's names adds no line to the report", async () => 
   const opened = {
     ...SUBJECT,
     user: forged,
+    instance: undefined,
     resource: forged,
     kind: "watch opened",
     watch: 1,
@@ -172,32 +193,44 @@ test("a line break in a client's names adds no line to the report", async () => 
 const LEASED = { kind: "stored", revision: 3, resource: "leader/1", lease: "1", atMs: 1_100 };
 
 test.each([
-  ["shows nothing else", [], "✗"],
-  [
-    "goes on deleting jobs and reading other keys",
-    [
-      { kind: "deletion", resource: "jobs/1" },
-      { ...READ, resource: "b" },
-    ],
-    "✗",
-  ],
-  ["has only a neighbour that opens a watch", [{ kind: "watch opened", watch: 2, agent: "other" }], "✗"],
-  ["had given up a lease before", [{ kind: "lease revocation", lease: "1", atMs: 1_100 }], "✗"],
-  ["opens another watch", [{ kind: "watch opened", watch: 2, resource: "b", scope: singleKeyScope("0") }], "!"],
-  ["reads those keys again", [READ], "!"],
-  ["gives up a lease", [{ kind: "lease revocation", lease: "1" }], "!"],
-  ["lets its Kubernetes Lease run out", [{ kind: "stored", leaseSeconds: 0.5, atMs: 1_100 }], "!"],
-  ["keeps that Lease", [1_100, 1_550].map((atMs) => ({ kind: "stored", leaseSeconds: 0.5, atMs })), "✗"],
-  ["resigns", [LEASED, { kind: "deletion", resource: "leader/1" }], "!"],
-])("a client that never reopens its watch, and %s", async (_, entries, mark) => {
+  ["shows nothing else", []],
+  ["opens another watch", [{ kind: "watch opened", watch: 2, resource: "b", scope: singleKeyScope("0") }]],
+  ["reads those keys again", [READ]],
+  ["gives up a lease", [{ kind: "lease revocation", lease: "1" }]],
+  ["lets its Kubernetes Lease run out", [{ kind: "stored", leaseSeconds: 0.5, atMs: 1_100 }]],
+  ["resigns", [LEASED, { kind: "deletion", resource: "leader/1" }]],
+])("a client that never reopens its watch is not judged, also if it %s", async (_, entries) => {
   const missed = { count: 1, first: { key: "a", revision: 4 } };
-  const tally = new ClientStats([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));
+  const tally = newTally([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));
   tally.add(response(900));
   tally.add({ ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" }, present: 3, atMs: 1_000, source: "m1" });
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   for (const entry of entries) tally.add({ ...SUBJECT, atMs: 1_500, source: "m2", ...entry } as never);
   tally.add({ ...SUBJECT, kind: "write", outcome: "stored", changed: [{ name: "a", revision: 4 }], atMs: 2_000, source: "m2" });
-  expect(await reportOf(tally, [CUT], { endMs: 60_000 })).toContain(`${mark} deaf: app never reopened its watch of a`);
+  expect(await reportOf(tally, [CUT], { endMs: 60_000 })).toContain("✗ not judged: deaf: app never reopened its watch of a");
+});
+
+test.each([
+  [false, /✗ failed.*✗ skipped/s],
+  [true, /passed \(1 warning\).*! skipped/s],
+])(
+  "a watch that comes back without a token is still its service's, and its gap is only shown for a suite: %s",
+  async (isTestSuite, words) => {
+    const tally = newTally([CUT], async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
+    const opened = { ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" } } as const;
+    tally.add(response(900));
+    tally.add({ ...opened, present: 3, atMs: 1_000, source: "m1" });
+    tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+    tally.add({ ...opened, user: "", present: 9, atMs: 2_000, source: "m2" });
+    expect(await reportOf(tally, [CUT], { isTestSuite })).toMatch(words);
+  },
+);
+
+test("a client has bypassed the relay even if only some of its calls did", async () => {
+  const tally = newTally([CUT]);
+  tally.add(response(900));
+  for (const instance of [APP, undefined]) tally.add({ ...SUBJECT, instance, kind: "call", isError: false, atMs: 1_000, source: "m1" });
+  expect(await reportOf(tally, [CUT])).toMatch(/no verdict.*\n.*calls of root did not pass the relay/);
 });
 
 test("the cluster's own writes reach the audit but are not the command's, and an account in kube-system is", async () => {
@@ -206,7 +239,7 @@ test("the cluster's own writes reach the audit but are not the command's, and an
   startJournalFile(injector, "store", folder);
   injector.record({ ...SUBJECT, isOwn: true }, READ);
   injector.record({ ...SUBJECT, isOwn: true }, write);
-  injector.record({ ...SUBJECT, user: "system:serviceaccount:kube-system:app" }, write);
+  injector.record({ ...SUBJECT, user: "system:serviceaccount:kube-system:app", instance: undefined }, write);
   const entries = new JournalReader(folder).read(Number.POSITIVE_INFINITY);
   expect(entries).toMatchObject([{ kind: "write" }, { kind: "write" }]);
   for (const entry of entries) tally.add(entry);
@@ -214,7 +247,7 @@ test("the cluster's own writes reach the audit but are not the command's, and an
 });
 
 test("one watch that was not judged is shown among many that were, and the run passes", async () => {
-  const tally = new ClientStats([CUT], async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
+  const tally = newTally([CUT], async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
   const watches = Array.from({ length: 40 }, (_, watch) => ({
     ...SUBJECT,
     watch,
@@ -231,16 +264,15 @@ test("one watch that was not judged is shown among many that were, and the run p
 });
 
 test.each([
-  ["trimast-run", 0],
   ["replica-1", 0],
   ["replica-2", 1],
-])("after a restart of replica 1, %s is blamed for %i watches of the former process", (user, count) => {
+])("after a restart of replica 1, %s is blamed for %i watches of the former process", (instance, count) => {
   const tally = newTally();
-  const watch = { ...SUBJECT, user, selection: "", atMs: 1_000, source: "m1" };
+  const watch = { ...SUBJECT, instance, selection: "", atMs: 1_000, source: "m1" };
   tally.add({ ...watch, kind: "watch ended", how: "cleanly", sent: 9 });
-  tally.addRestart("replica-1");
+  tally.judges.add({ kind: "restart", instance: "replica-1", atMs: 1_000 });
   tally.add({ ...watch, kind: "watch opened", after: 3 });
-  expect(tally.summary.findings).toHaveLength(count);
+  expect(tally.judges.conclude(END_MS).client.findings).toHaveLength(count);
 });
 
 test("the note of a failed call names its key, so that retries can be recognized", async () => {
@@ -248,7 +280,12 @@ test("the note of a failed call names its key, so that retries can be recognized
   const injector = new Injector(clock);
   startJournalFile(injector, "store", folder);
   const range = { key: utf8("jobs/1"), rangeEnd: utf8("") };
-  const call = new ResponseReporter(injector).track({ user: "app", context: {} }, "read", Promise.reject(new EtcdError("timeout")), range);
+  const call = new ResponseReporter(injector, undefined).track(
+    { user: "app", context: {} },
+    "read",
+    Promise.reject(new EtcdError("timeout")),
+    range,
+  );
   await expect(call).rejects.toThrow();
   expect(new JournalReader(folder).read(Number.POSITIVE_INFINITY)[0]).toMatchObject({ kind: "call", isError: true, resource: "jobs/1" });
 });

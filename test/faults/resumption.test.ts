@@ -7,7 +7,7 @@ import {
   type FaultSpan,
   WatchResumptionTracker,
 } from "../../src/faults/resumption/index.ts";
-import { type ClientEvent, LEASES, type Scope, singleKeyScope } from "../../src/faults/table/index.ts";
+import { type ClientEvent, type Scope, singleKeyScope } from "../../src/faults/table/index.ts";
 import { utf8 } from "../../src/lib/base/index.ts";
 
 const SCOPE: Scope = { start: "k/", end: "k0" };
@@ -67,9 +67,9 @@ function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unkno
     return { ...counter.result, ...(unknown && { unknown }) };
   };
   const resumptions = ledger.finish(endSecond * 1_000).map(({ query, gapQuery, conclude }) => conclude(count(query), count(gapQuery)));
-  const verdicts = ledger
-    .review(resumptions)
-    .map(({ verdict }) => ("count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind));
+  const verdicts = resumptions.map(({ verdict }) =>
+    "count" in verdict && verdict.count > 0 ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind,
+  );
   const delays = (ledger.lateEventsByFault.get(0) ?? []).filter(({ isCertain }) => isCertain).map(delayOf);
   return { verdicts, resumptions, gapMs: delays.length === 0 ? undefined : Math.max(...delays) };
 }
@@ -93,7 +93,7 @@ describe("after its master was killed, a client", () => {
     ["watches, and reads only at the end of the run", [open(12, "m2", {}), read(50, 15)], "skipped 3 from 13"],
     ["reads other keys", [read(12, 15, { scope: singleKeyScope("x") }), open(12, "m2", { after: 15 })], "skipped 3 from 13"],
     ["reads with another selector", [read(12, 15, { scope: { ...SCOPE, labels: "a=b" } }), open(12, "m2", { after: 15 })], "not judged"],
-    ["is not continued by another program of its user", [open(12, "m2", { initial: "marked", client: "kubectl" })], "not judged"],
+    ["is continued under another User-Agent", [open(12, "m2", { initial: "marked", client: "kubectl" })], "fine"],
     ["reads a part of its keys", [read(12, 15, { isPartial: true }), open(12, "m2", { after: 15 })], "not judged"],
     ["gets initial events with their bookmark", [open(12, "m2", { initial: "marked" })], "fine"],
     ["gets the state without an end mark", [open(12, "m2", { initial: "unmarked" })], "skipped 1 from 14"],
@@ -105,7 +105,7 @@ describe("after its master was killed, a client", () => {
     [
       "starts its next test, as it later does without a fault",
       [open(12, "m2", {}), send(39.5, "m2", 16), end(40, "m2", "by the client"), write(40.5), open(41, "m2", {})],
-      "not judged",
+      "skipped 3 from 13",
     ],
     [
       "skips, and also reconnects at fixed times while it writes all the time",
@@ -142,7 +142,7 @@ describe("after its master was killed, a client", () => {
     [
       "starts its next test, and its tests expect no event",
       [open(12, "m2", {}), end(40, "m2", "by the client"), write(40.5), open(41, "m2", {})],
-      "not judged",
+      "skipped 3 from 13",
     ],
     [
       "skips, and gives up a watch before it is created",
@@ -151,24 +151,24 @@ describe("after its master was killed, a client", () => {
     ],
     ["never comes back", [], "deaf 3 from 13"],
     ["reads again, but never watches", [read(12, 15)], "deaf 3 from 13"],
-    ["comes back with other keys", [open(12, "m2", { scope: { start: "k" } })], "not judged"],
+    ["comes back with other keys", [open(12, "m2", { scope: { start: "k" } })], "ambiguous"],
     ["comes back after long, at its revision", [open(55, "m2", { after: 10 })], "fine"],
-    ["comes back after long, or another client comes", [open(55, "m2", {})], "not judged"],
-    ["shares its user with a client that begins to watch too", [open(12, "m2", {}), open(13, "m2", { after: 10 }, 2)], "not judged"],
+    ["comes back after long, or another client comes", [open(55, "m2", {})], "ambiguous"],
+    ["shares its user with a client that begins to watch too", [open(12, "m2", {}), open(13, "m2", { after: 10 }, 2)], "ambiguous"],
     ["is known by its revision beside such a client", [open(12, "m2", { after: 10 }), open(13, "m2", {}, 2)], "fine"],
     ["is not continued by another user", [open(12, "m2", { after: 10, user: "other" })], "deaf 3 from 13"],
   ])("%s", (_, steps, verdict) => {
     expect(judge([...KILLED, ...steps]).verdicts).toEqual([verdict]);
   });
 
-  test("is not called deaf if the command ends soon, or if nothing happens", () => {
-    expect(judge(KILLED, { endSecond: 20 }).verdicts).toEqual(["not judged"]);
-    expect(judge([...BEFORE, kill(10, "m1")]).verdicts).toEqual(["not judged"]);
+  test("is not called deaf if the command ends soon, but it is if nothing happens", () => {
+    expect(judge(KILLED, { endSecond: 20 }).verdicts).toEqual(["too early"]);
+    expect(judge([...BEFORE, kill(10, "m1")]).verdicts).toEqual(["deaf"]);
   });
   test.each([
-    ["its own second watch", {}, 13, "not judged"],
+    ["its own second watch", {}, 13, "ambiguous"],
     ["its own second watch, but not all that it passes over", {}, 14, "skipped 2 from 13"],
-    ["another program", { client: "kubectl" }, 13, "skipped 1 from 13"],
+    ["its second watch, which has another User-Agent", { client: "kubectl" }, 13, "ambiguous"],
   ])("resumes after an event that was sent to %s", (_, other, after, verdict) => {
     const steps = [open(0.5, "m3", { present: 4, ...other }), ...KILLED, send(11.6, "m3", 13), open(12, "m2", { after })];
     expect(judge(steps).verdicts).toEqual([verdict]);
@@ -177,7 +177,7 @@ describe("after its master was killed, a client", () => {
   test("may resume from a progress notification that its other watch was sent", () => {
     const progress = at(11.8, "m3", { kind: "progress", watch: 1, revision: 17 });
     const steps = [TWIN, ...KILLED, send(11.6, "m3", 15), progress, open(12, "m2", { after: 17, present: 17 })];
-    expect(judge(steps).verdicts).toEqual(["not judged"]);
+    expect(judge(steps).verdicts).toEqual(["ambiguous"]);
   });
   test("is blamed beside its twin if it resumes without a revision", () => {
     expect(judge([TWIN, ...KILLED, send(11.6, "m3", 15), open(12, "m2", {})]).verdicts).toEqual(["skipped 3 from 13"]);
@@ -188,45 +188,7 @@ describe("after its master was killed, a client", () => {
   test("keeps its shared position while a third watch repeats older events", () => {
     const others = [TWIN, open(0.6, "m2", { after: 4 }, 2)];
     const steps = [...others, ...KILLED, send(11.6, "m3", 15), send(11.7, "m2", 5, 2), open(12, "m2", { after: 15 })];
-    expect(judge(steps).verdicts).toEqual(["not judged"]);
-  });
-  test.each([
-    ["deletes", { verb: "delete" }, 14, "not judged"],
-    ["deletes in a transaction", { verb: "txn", changed: [{ name: "k/a", revision: 16, isGone: true }] }, 14, "not judged"],
-    ["deleted before the watch began", { verb: "delete", atMs: 11_500 }, 14, "skipped 1 from 14"],
-    ["only puts", { verb: "put" }, 14, "skipped 1 from 14"],
-    ["deletes, and has missed a put too", { verb: "delete" }, 15, "skipped 2 from 14"],
-  ])("%s before it closes a watch and starts afresh", (_, cleanup, present, verdict) => {
-    const killed = [...BEFORE, send(9.5, "m1", 13), kill(10, "m1"), commit(11, 14), open(12, "m2", { present })];
-    const freshStart = [write(39.5, cleanup), end(39.6, "m2", "by the client"), open(39.7, "m2", { present: 16 })];
-    expect(judge([...killed, ...freshStart]).verdicts).toEqual([verdict]);
-  });
-  test.each([
-    [LEASES, "not judged"],
-    ["pods", "skipped 3 from 13"],
-  ])("writes a Lease between two watches of %s", (resource, verdict) => {
-    const watched = { side: "api", resource };
-    const steps = [
-      open(1, "m1", { ...watched, after: 10 }),
-      kill(10, "m1"),
-      open(12, "m2", { ...watched, after: 15 }),
-      at(40, "m2", { ...watched, kind: "watch ended", watch: 1, how: "by the client" }),
-      write(40.5, { side: "api", resource: LEASES }),
-      open(41, "m2", { ...watched, after: 17 }),
-    ];
-    expect(judge(steps).verdicts).toEqual([verdict]);
-  });
-  test("is not excused for a missed deletion because it deletes a Lease", () => {
-    const pods = { side: "api", resource: "pods" };
-    const steps = [
-      open(1, "m1", { ...pods, after: 13 }),
-      kill(10, "m1"),
-      open(12, "m2", { ...pods, after: 14 }),
-      write(39, { side: "api", resource: LEASES, verb: "delete" }),
-      at(40, "m2", { ...pods, kind: "watch ended", watch: 1, how: "by the client" }),
-      open(41, "m2", { ...pods, after: 17 }),
-    ];
-    expect(judge(steps).verdicts).toEqual(["skipped 1 from 14"]);
+    expect(judge(steps).verdicts).toEqual(["ambiguous"]);
   });
   test("is judged by its read, although another watch of its user was sent the same events", () => {
     const steps = [open(0.5, "m3", { present: 4 }), ...KILLED, send(11.6, "m3", 13), read(12, 13), open(12, "m2", { after: 13 })];
@@ -239,12 +201,12 @@ describe("after its master was killed, a client", () => {
   });
   test("is not called deaf for the time of an outage", () => {
     const faults = [{ ...FAULT, isOutage: true, healedMs: 40_000 }];
-    expect([120, 140].flatMap((endSecond) => judge(KILLED, { faults, endSecond }).verdicts)).toEqual(["not judged", "deaf 3 from 13"]);
+    expect([120, 140].flatMap((endSecond) => judge(KILLED, { faults, endSecond }).verdicts)).toEqual(["too early", "deaf 3 from 13"]);
   });
   test("gets more time after a second kill, because its backoff may have grown", () => {
     const faults = [FAULT, { ...FAULT, startMs: 20_000, healedMs: 25_000 }];
     const twice = [...KILLED, open(12, "m2", { after: 10 }), kill(20, "m2")];
-    expect(judge(twice, { faults, endSecond: 80 }).verdicts).toEqual(["fine", "not judged"]);
+    expect(judge(twice, { faults, endSecond: 80 }).verdicts).toEqual(["fine", "too early"]);
     expect(judge(twice, { faults, endSecond: 120 }).verdicts).toEqual(["fine", "deaf 3 from 13"]);
     expect(judge([...twice, open(72, "m3", { initial: "marked" })], { faults, endSecond: 120 }).verdicts).toEqual(["fine", "fine"]);
   });
@@ -254,16 +216,16 @@ describe("after its master was killed, a client", () => {
     const bookmark = at(9.5, "m1", { kind: "progress", watch: 1, revision: 12 });
     expect(judge([...BEFORE, bookmark, kill(10, "m1"), open(12, "m2", { after: 12 })], options).verdicts).toEqual(["fine"]);
   });
-  test("is not excused by the reads of a poller", () => {
+  test("has caught up with a read, even if it polls anyway", () => {
     const [first, ...sent] = BEFORE as [Step, ...Step[]];
     const steps = [first, read(4, 5), read(7, 5), ...sent, kill(10, "m1"), open(12, "m2", {}), read(13, 15)];
-    expect(judge(steps).verdicts).toEqual(["not judged"]);
+    expect(judge(steps).verdicts).toEqual(["fine"]);
     const atItsRevision = [...steps.slice(0, -2), read(11.9, 15), open(12, "m2", { after: 15 })];
-    expect(judge(atItsRevision).verdicts).toEqual(["not judged"]);
+    expect(judge(atItsRevision).verdicts).toEqual(["fine"]);
   });
   test("is not judged if its user has also ended an equal watch, which the new one may continue", () => {
     const steps = [open(1, "m3", { present: 4 }), ...KILLED, end(11.8, "m3", "by the client"), open(12, "m2", {})];
-    expect(judge(steps).verdicts).toEqual(["not judged"]);
+    expect(judge(steps).verdicts).toEqual(["ambiguous"]);
   });
   test("has its equal watches matched by count", () => {
     const second = [open(1, "m1", { present: 4 }, 2), send(2, "m1", 10, 2)];
@@ -277,8 +239,7 @@ describe("after its master was killed, a client", () => {
     const leaked = [open(1, "m1", { present: 4 }, 2), send(2, "m1", 10, 2)];
     const later = [read(35, 15), open(35, "m3", { after: 15 })];
     expect(judge([...leaked, ...KILLED, read(12, 15), open(12, "m2", { after: 15 }), ...later])).toMatchObject({
-      verdicts: ["fine", "not judged"],
-      resumptions: [{ resumedMs: 12_000 }, { resumedMs: "unknown" }],
+      verdicts: ["fine", "ambiguous"],
       gapMs: 1_000,
     });
   });
@@ -297,16 +258,18 @@ describe("after its master was killed, a client", () => {
   });
   test("has a gap from the commit of the first event that it missed", () => {
     const { resumptions, gapMs } = judge([...KILLED, open(12, "m2", { after: 10 }), send(12.5, "m2", 13)]);
-    expect([gapMs, resumptions]).toMatchObject([1_500, [{ endedMs: 10_000, resumedMs: 12_000, fault: 0 }]]);
+    expect([gapMs, resumptions]).toMatchObject([1_500, [{ endedMs: 10_000, fault: 0 }]]);
     expect(judge([...KILLED, read(13, 15), open(13, "m2", { after: 15 })]).gapMs).toBe(2_000);
     expect(judge([...KILLED, read(14, 15), open(14.5, "m2", {})]).gapMs).toBe(3_000);
   });
 });
 
 describe("a watch that its client ends", () => {
-  test("is not judged between faults, or if it is not opened again", () => {
+  test("is of no concern between faults, but needs an answer if a fault held it back", () => {
     expect(judge([...BEFORE, end(9.5, "m1", "by the client"), open(9.6, "m2", {})]).verdicts).toEqual([]);
-    expect(judge([...BEFORE, end(11, "m1", "by the client"), open(30, "m2", {})]).verdicts).toEqual([]);
+    expect(judge([...BEFORE, end(11, "m1", "by the client"), open(30, "m2", {})]).verdicts).toEqual(["not judged"]);
+    expect(judge([...BEFORE, commit(10.5, 13), end(11, "m1", "by the client")]).verdicts).toEqual(["deaf 1 from 13"]);
+    expect(judge([...BEFORE, end(11, "m1", "by the client")]).verdicts).toEqual(["fine"]);
   });
   test("is no fault's doing at its own timeout, or if it began during the fault", () => {
     expect(
@@ -320,9 +283,9 @@ describe("a watch that its client ends", () => {
   });
   test.each([
     ["is judged if an event was overdue", FAULT, 10.5, ["skipped 3 from 13"]],
-    ["is not judged if the events may be a test's cleanup", FAULT, 11.5, ["not judged"]],
+    ["is not judged if no event was overdue", FAULT, 11.5, ["not judged"]],
     ["is no resumption if the fault hit another master", { ...FAULT, stalls: () => false }, 10.5, []],
-    ["is no resumption if the fault was over", { ...FAULT, endMs: 10_800 }, 10.5, []],
+    ["is not judged if the fault was over", { ...FAULT, endMs: 10_800 }, 10.5, ["not judged"]],
   ])("%s", (_, fault, commitSecond, verdicts) => {
     const steps = [...BEFORE, commit(commitSecond, 13), end(11, "m1", "by the client"), open(12, "m2", {})];
     expect(judge(steps, { faults: [fault] }).verdicts).toEqual(verdicts);
@@ -341,8 +304,8 @@ describe("a paused master", () => {
   test("cannot tell how long a client waited that closed its watch", () => {
     expect(judge([...BEFORE, commit(11, 13), send(14, "m1", 13), end(14.1, "m1", "by the client")], { faults }).gapMs).toBeUndefined();
   });
-  test("cannot prove that a client is deaf", () => {
-    expect(judge([...BEFORE, commit(11, 13), end(14, "m1", "cleanly")], { faults }).verdicts).toEqual(["not judged"]);
+  test("does not excuse a watch that is never reopened", () => {
+    expect(judge([...BEFORE, commit(11, 13), end(14, "m1", "cleanly")], { faults }).verdicts).toEqual(["deaf 1 from 13"]);
   });
 });
 
@@ -393,9 +356,4 @@ test("a resumption is awaited until the watch counts as never reopened", () => {
   const ledger = new WatchResumptionTracker(() => [FAULT]);
   for (const step of KILLED) step(ledger);
   expect([39_000, 40_000].map((nowMs) => ledger.isAwaitingResumption(nowMs))).toEqual([true, false]);
-});
-
-test("the watch of a suite's next test is not taken for a resumption that would skip events", () => {
-  const nextTests = [open(12, "m2", { present: 12 }), end(30, "m2", "by the client"), write(30.5), open(40, "m2", {}, 2)];
-  expect(judge([...KILLED, ...nextTests]).verdicts).toEqual(["not judged"]);
 });

@@ -29,7 +29,9 @@ test.each(FAULT_KINDS)("%s can be set on the sides of its row, and has that row 
 
 test("each name of a chaos run has one attack, in the order on which the seeds depend", () => {
   const names = Object.keys(CHAOS_FAULTS);
-  expect(createAttacks(names.toReversed(), { observer: {} } as never).map(({ name }) => toFlagName(name))).toEqual(names);
+  expect(
+    createAttacks(names.toReversed(), { observer: {}, services: { processes: [] } } as never).map(({ name }) => toFlagName(name)),
+  ).toEqual(names);
 });
 
 test.each<[object, string]>([

@@ -10,8 +10,8 @@ const LATE = stalls(11, 20, 30);
 
 /** m1 is cut off from second 10 to second 40. */
 function judge(calls: readonly object[]): string {
-  const check = new WaitCheck({ master: "m1", state: "cut off", startMs: 10_000, limitMs: { store: 30_000, api: 90_000 } });
-  check.update({ ended: calls as never, openOutages: [], identify: () => ({ side: "store", user: "app" }) });
+  const check = new WaitCheck({ masters: ["m1"], state: "cut off", startMs: 10_000, limitMs: { store: 30_000, api: 90_000 } });
+  check.update({ ended: calls as never, openOutages: [] });
   check.end(40_000);
   return check
     .conclude()
@@ -20,11 +20,11 @@ function judge(calls: readonly object[]): string {
 }
 
 test.each([
-  ["keeps calling the faulty master", [SERVED, ...LATE], "warning: 3 of 4"],
-  ["has its latest stall end first", [SERVED, ...LATE.toReversed()], "warning: 3 of 4"],
-  ["was also served before the fault", [call("m2", 1, 1), ...stalls(2), SERVED, ...LATE], "warning: 3 of 4"],
-  ["also gets errors from another master", [SERVED, call("m2", 13, 13, "failed"), ...LATE], "warning: 3 of 4"],
-  ["also gets quick responses from the faulty master", [SERVED, call("m1", 13, 13), ...LATE], "warning: 3 of 4"],
+  ["keeps calling the faulty master", [SERVED, ...LATE], "observation: 3 of 4"],
+  ["has its latest stall end first", [SERVED, ...LATE.toReversed()], "observation: 3 of 4"],
+  ["was also served before the fault", [call("m2", 1, 1), ...stalls(2), SERVED, ...LATE], "observation: 3 of 4"],
+  ["also gets errors from another master", [SERVED, call("m2", 13, 13, "failed"), ...LATE], "observation: 3 of 4"],
+  ["also gets quick responses from the faulty master", [SERVED, call("m1", 13, 13), ...LATE], "observation: 3 of 4"],
   ["has only two stalls", [SERVED, ...stalls(20, 30)], ""],
   ["is served nowhere else", LATE, ""],
   ["sent all stalled calls before it could notice", [SERVED, ...stalls(10, 11, 12)], ""],

@@ -63,13 +63,31 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
     expect([code, report.faults, stderr]).toEqual([3, [], expect.stringContaining("--ready did not end before the first fault")]);
   });
 
-  test("does not count the check's requests, reports replicas that it cannot tell apart, and ends at a signal", async () => {
+  test("counts the check's writes, and ends at a signal without advice", async () => {
     const put = `"${process.execPath}" "${PROGRAM}" kv put`;
     const server = `unset TRIMAST_ENDPOINTS; [ $TRIMAST_REPLICA = 2 ] || { ${put} a 1 && touch "$STATE/up"; }; sleep 600`;
     const hooks = ["--ready", 'cat "$STATE/up"', "--check", `${put} b 1 && kill -TERM $PPID`];
     const { code, stderr, report } = await run(["--replicas", "2", ...hooks], ["sh", "-c", server]);
-    expect([code, report.writes], stderr).toEqual([143, { acknowledged: 1, lost: 0 }]);
-    expect(stderr).toMatch(/no request of replica-2 was seen.*not judged: system:anonymous may be any replica/s);
+    expect([code, report.writes], stderr).toEqual([143, { acknowledged: 2, lost: 0 }]);
+    expect([report.outcome, report.notJudged], stderr).toEqual(["interrupted", []]);
+  });
+
+  test.for([
+    [["--test-suite"], 7],
+    [[], 3],
+    [["--allow", "error-exit"], 0],
+  ] as const)("restarts a command that exits with an error, unless it is a suite: %j", async ([flags, expected]) => {
+    const server = `[ -e "$STATE/once" ] || { touch "$STATE/once"; exit 7; }; exec "$@"`;
+    const { code, stderr } = await run(["--faults", "slow@used", "--until-covered", ...flags], ["sh", "-c", server, "sh", ...SERVER]);
+    expect(code, stderr).toBe(expected);
+    expect(stderr).toContain("the run plays at most 3 faults");
+  });
+
+  test("lets a suite run to its end after the last fault, and fails with it", async () => {
+    const suite = `until [ -e "$STATE/checked" ]; do "${process.execPath}" "${PROGRAM}" kv put a 1; done; sleep 3; exit 5`;
+    const check = '[ -z "$TRIMAST_FAULT" ] || { [ -e "$STATE/once" ] && touch "$STATE/checked"; touch "$STATE/once"; }';
+    const { code, stderr } = await run(["--faults", "slow@used", "--until-covered", "--test-suite", "--check", check], ["sh", "-c", suite]);
+    expect(code, stderr).toBe(5);
   });
 
   test("ends with the code of a replica that fails beside one that runs on", async () => {

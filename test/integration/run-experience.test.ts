@@ -44,7 +44,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     expect(pause?.replayCommand).toContain("--faults pause@used ");
     // The kill may exceed the limit too, if it causes an election.
     const ofPause = report.findings.find(({ fails, faults }) => fails && faults.some((index) => report.faults[index] === pause));
-    expect([code, report.notJudged, ofPause?.kind], stderr).toEqual([1, [], "no deadline"]);
+    expect([code, report.notJudged, ofPause?.cause], stderr).toEqual([1, [], "no deadline"]);
     expect(stderr).toMatch(/FAULT +VICTIMS .* LONGEST OUTAGE\n.* Put of k at m\d/s);
     expect(read("run.xml")).toMatch(
       /<testcase classname="chaos" name="fault \d: pause".*<failure type="no-deadline" message="found no-deadline: /s,
@@ -86,7 +86,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
   if (IS_LONG_RUN)
     test("a call that waits out a long pause fails the run, although another master serves its client", async () => {
       const { code, stderr, report } = await run([...STORE, "--faults", "long-pause"], [...CLIENT, "--heartbeat"]);
-      expect([code, report.findings.filter(({ fails }) => fails).map(({ kind }) => kind)], stderr).toEqual([1, ["no deadline"]]);
+      expect([code, report.findings.filter(({ fails }) => fails).map(({ cause }) => cause)], stderr).toEqual([1, ["no deadline"]]);
     }, 600_000);
 
   if (IS_LONG_RUN)
@@ -97,7 +97,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
         key: expect.stringMatching(/^job\//),
         master: "m1",
       });
-      expect([code, report.findings.find(({ exceedsLimit }) => exceedsLimit)?.kind], stderr).toEqual([1, "no pings"]);
+      expect([code, report.findings.find(({ exceedsLimit }) => exceedsLimit)?.cause], stderr).toEqual([1, "no pings"]);
     }, 600_000);
 
   test.each([

@@ -17,14 +17,14 @@ afterAll(() => {
 });
 
 describe.skipIf(lacks(missingLinux()))("run --chaos on a secured store", () => {
-  test.concurrent.for(["users", "tls"] as const)("finds skipped events with %s, and knows the client's name", async (setup, { expect }) => {
+  test.concurrent.for(["users", "tls"] as const)("finds skipped events with %s, and names the service", async (setup, { expect }) => {
     const rows = ["watcher", "no-revision"].map(findRow);
     const { report, results } = await playUntilAllMet(rows, { seed: 1, faults: "watch-drop", setup, signal: stopping.signal });
     expect(
       results.map(({ failures }) => failures),
       report,
     ).toEqual([[], ["skipped"]]);
-    expect(report).toMatch(/skipped: root \(no-revision\).*0 of \d+ acknowledged writes lost/s);
+    expect(report).toMatch(/skipped: no-revision .*0 of \d+ acknowledged writes lost/s);
   });
 
   test.concurrent("measures a wait through TLS, and admits no one whom a master would refuse", async ({ expect }) => {

@@ -7,12 +7,13 @@ const CLIENT = { side: "store", user: "replica-1", agent: "app" } as const;
 const PUT = { ...CLIENT, instance: "replica-1", method: "Put", key: "k", expects: "response", master: "m2", outcome: "answered" };
 const EVENT = { watch: { ...CLIENT, resource: "jobs/*" }, dueMs: 11_000, heldUntilMs: 19_000, sentMs: 19_000, isCertain: true };
 
-function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 12_010 }], event = {}, fault = {}) {
+function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 12_010 }], event = {}, fault = {}, stalls: object[] = []) {
   const faults = [{ name: faultName, victims: ["m1"], startMs: 10_000, endMs: 19_000, healedMs: 20_000, ...fault }] as never[];
   const observer = new ClientObserver(() => 0);
   const relayed = new RelayedCalls(faults, observer, 5_000);
-  relayed.addBatch({ atMs: 30_000, ended: calls, waiting: [], connections: [], notSeen: [], refusals: [] } as never);
+  relayed.addBatch({ atMs: 30_000, ended: calls, waiting: [], connections: [], stalls, notSeen: [], refusals: [] } as never, 30_000);
   relayed.addLateEvent(faults, { ...EVENT, ...event } as never, "m1");
+  relayed.finish(30_000);
   return { experience: relayed.summary.byFault[0], findings: observer.findings.all.map(({ text }) => text) };
 }
 
@@ -41,14 +42,14 @@ test("the waits of a client that bypasses the relay are not judged", () => {
   expect(measure("pause", [])).toMatchObject({ experience: { longestWait: undefined }, findings: [] });
 });
 
-test("a client has bypassed the relay even if only some of its calls did", () => {
-  const relayed = new RelayedCalls([], new ClientObserver(() => 0));
-  const ended = [{ ...PUT, startMs: 0, endMs: 1 }];
-  relayed.addBatch({ atMs: 1, ended, waiting: [], connections: [], notSeen: [], refusals: [] } as never);
-  relayed.addJournalClient({ ...CLIENT, kind: "call" });
-  expect(relayed.summary.bypassers).toEqual([]);
-  relayed.addJournalClient({ ...CLIENT, kind: "call", isDirect: true });
-  expect(relayed.summary.bypassers).toEqual([CLIENT]);
+test("a stall of the machine is no part of a wait", () => {
+  const stalled = (endMs: number) => measure("pause", undefined, {}, {}, [{ startMs: 12_000, endMs }]).findings.length;
+  expect([stalled(14_000), stalled(16_000)]).toEqual([1, 0]);
+});
+
+test("a call that the run's own stop cancels has waited only until the end", () => {
+  const calls = [{ ...PUT, outcome: "cancelled", startMs: 27_000, endMs: 39_000 }];
+  expect(measure("pause", calls, { dueMs: 19_000 }).findings).toEqual([]);
 });
 
 test("a fault that withholds events excuses neither a slow call nor a slow reconnection", () => {

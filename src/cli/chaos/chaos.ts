@@ -55,6 +55,7 @@ function saveReportFile(flag: string, file: string | undefined, toText: () => st
 const RUN_RESULTS: Readonly<Record<Outcome, Partial<RunResult>>> = {
   passed: {},
   "command failed": {},
+  interrupted: {},
   failed: { code: EXIT.failed, failureReason: "the run has failed" },
   "not judged": { code: EXIT.notReady, lacksVerdict: true },
 };
@@ -110,7 +111,7 @@ export class ChaosRun {
   /** Decides the result of all jobs together, and prints it. */
   report([first, ...others]: readonly [JobResult, ...JobResult[]]): RunResult {
     const jobs = [first, ...others];
-    const toEvidence = ({ report, ended }: JobResult) => collectEvidence(report, ended.code);
+    const toEvidence = ({ report, ended }: JobResult) => collectEvidence(report, { ...ended, isTestSuite: this.#flags.testSuite === true });
     const verdict = decide(mergeEvidence([toEvidence(first), ...others.map(toEvidence)]), this.#policy);
     const report = mergeReports([first.report, ...others.map((job) => job.report)]);
     const { ended } = jobs.find((job) => job.ended.code !== 0) ?? first;

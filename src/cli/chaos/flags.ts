@@ -48,10 +48,12 @@ export interface ChaosFlags {
   readonly patience?: string;
   readonly replicas?: string;
   readonly untilCovered?: boolean;
+  readonly testSuite?: boolean;
   readonly output?: "text" | "json";
 }
 
-export interface ApplicationSettings extends Pick<ApplicationOptions, "setup" | "hooks" | "always" | "patienceMs" | "endsWhenCovered"> {
+export interface ApplicationSettings
+  extends Pick<ApplicationOptions, "setup" | "hooks" | "always" | "patienceMs" | "endsWhenCovered" | "isTestSuite"> {
   readonly replicas: number | undefined;
 }
 
@@ -141,7 +143,15 @@ export function parseApplicationFlags(flags: ChaosFlags): ApplicationSettings | 
   if (endsWhenCovered && flags.faults?.trim() === "none")
     throw new CliError("TE0001", "--until-covered has nothing to wait for with --faults none", { fix: "leave one of them out" });
   if (hooks.length === 0 && (always ?? replicas ?? setup ?? flags.service) === undefined && !endsWhenCovered) return undefined;
-  return { setup, hooks, always, replicas, endsWhenCovered, patienceMs: parseDurationFlag(flags.patience, "--patience") ?? PATIENCE_MS };
+  return {
+    setup,
+    hooks,
+    always,
+    replicas,
+    endsWhenCovered,
+    isTestSuite: flags.testSuite === true,
+    patienceMs: parseDurationFlag(flags.patience, "--patience") ?? PATIENCE_MS,
+  };
 }
 
 /** Deals the faults out to the jobs. Each long fault and each fault of a service is one share, and all others together are one more. */

@@ -1,17 +1,20 @@
 import { toHtml } from "hast-util-to-html";
 import { type Child, h } from "hastscript";
 import { formatVictims, toFlagName } from "../../faults/chaos/index.ts";
-import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.ts";
+import { formatService } from "../../faults/findings/index.ts";
+import { type JudgedFinding, type JudgedGap, QUESTIONS } from "../../faults/verdict/index.ts";
 import { shellQuote } from "../hints.ts";
 import type { ChaosResult } from "./result.ts";
 import { drawTimeline } from "./timeline.ts";
 import {
+  CELL_WORDS,
   FAULT_COLUMNS,
   formatFacts,
   formatFaultsOf,
   formatFinding,
   formatHeadline,
   formatTotals,
+  isPrinted,
   listFaultRows,
   listNotes,
   listOpenCells,
@@ -67,10 +70,11 @@ function formatHeader(result: ChaosResult): readonly Markup[] {
 }
 
 /** The findings keep their numbers across the sections, because the timeline shows those. */
-function listFindings({ verdict, report }: ChaosResult, fails: boolean): readonly Markup[] {
+function listFindings({ verdict, report }: ChaosResult, isListed: (finding: JudgedFinding) => boolean): readonly Markup[] {
   const toItem = (finding: JudgedFinding, index: number): Markup => {
     const [kind = "", ...rest] = formatFinding(finding).split(": ");
-    const allowed = !fails && finding.level === "failure" ? " (allowed)" : "";
+    const { fails, level, answeredBy } = finding;
+    const allowed = answeredBy ? ` (answered by ${answeredBy})` : !fails && level === "failure" ? " (allowed)" : "";
     const when = finding.faults.length === 0 ? "" : `Found after fault ${formatFaultsOf(finding, report)}. `;
     return h("li", { id: `finding-${index + 1}`, value: index + 1 }, [
       element("strong", `${kind}${allowed}`, fails ? "failure" : "warning"),
@@ -79,7 +83,7 @@ function listFindings({ verdict, report }: ChaosResult, fails: boolean): readonl
       element("p", `${when}Fix: ${finding.fix}.`, "dim"),
     ]);
   };
-  const items = verdict.findings.flatMap((finding, i) => (finding.fails === fails ? [toItem(finding, i)] : []));
+  const items = verdict.findings.flatMap((finding, i) => (isListed(finding) ? [toItem(finding, i)] : []));
   return items.length === 0 ? [] : [element("ol", items)];
 }
 
@@ -103,6 +107,27 @@ function formatTable(result: ChaosResult): readonly Markup[] {
     FAULT_COLUMNS.map((column) => element("th", column)),
   );
   return rows.length === 0 ? [] : [element("table", [head, ...rows]), ...listOpenCells(result).map((text) => element("p", text, "dim"))];
+}
+
+/** Each cell has the answers to the three questions. */
+function formatServices({ report, verdict: { account } }: ChaosResult): readonly Markup[] {
+  const names = [...new Set(account.flatMap((rows) => Object.keys(rows)))];
+  const rows = report.faults.map(({ name }, i) => {
+    const cells = names.map((service) =>
+      QUESTIONS.map((question) => CELL_WORDS[account[i]?.[service]?.[question].state ?? "not applicable"]).join(" / "),
+    );
+    return h(
+      "tr",
+      {},
+      [`${i + 1} ${toFlagName(name)}`, ...cells].map((cell) => element("td", cell, cell.includes("FAILED") ? "failure" : undefined)),
+    );
+  });
+  const head = h(
+    "tr",
+    {},
+    [QUESTIONS.join(" / "), ...names.map(formatService)].map((name) => element("th", name)),
+  );
+  return names.length < 2 ? [] : [element("table", [head, ...rows])];
 }
 
 /** Returns the result as far as it concerns one job's cluster. The other findings keep their numbers, but have no place on its timeline. */
@@ -149,12 +174,23 @@ export function toChaosHtml(result: ChaosResult): string {
   ]);
   const main = element("main", [
     ...formatHeader(result),
-    ...section("Failures", [...listFindings(result, true), ...listReplayCommands(result).map((command) => element("pre", command))]),
+    ...section("Failures", [
+      ...listFindings(result, ({ fails }) => fails),
+      ...listReplayCommands(result).map((command) => element("pre", command)),
+    ]),
     ...section("Not judged", result.verdict.gaps.map(formatGap)),
-    ...section("Warnings", [...listFindings(result, false), ...listNotes(report).map((text) => element("p", text))]),
+    ...section("Warnings", [
+      ...listFindings(result, (finding) => !finding.fails && isPrinted(finding)),
+      ...listNotes(report).map((text) => element("p", text)),
+    ]),
+    ...section(
+      "Observations",
+      listFindings(result, (finding) => !isPrinted(finding)),
+    ),
     ...drawTimelines(result),
     element("p", [...legend, h("br"), howToRead], "legend dim"),
     ...section("Faults", formatTable(result)),
+    ...section("Services", formatServices(result)),
     ...section("Each fault", listDetails(result)),
   ]);
   return `<!doctype html>\n${toHtml(h("html", { lang: "en" }, head, element("body", main)))}\n`;

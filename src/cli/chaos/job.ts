@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withHost } from "../../cluster/settings/index.ts";
-import { COMMAND_INSTANCE } from "../../faults/journal/index.ts";
-import { CHECK_INSTANCE, toProcessName, toReplicaName } from "../../faults/table/index.ts";
+import { formatService } from "../../faults/findings/index.ts";
+import { CHECK_INSTANCE } from "../../faults/table/index.ts";
 import { assertDefined } from "../../lib/base/index.ts";
 import {
   Application,
@@ -111,12 +111,13 @@ export class ChaosJob {
         ...{ dataDir, journalDir: journalsPath(tempDir), seed, faultNames, victims, maxWaitMs, application },
         relay: instances.relay,
         followsLeader: flags.report !== undefined,
-        hasOwnIdentities: processes.every(({ instance }) => instance !== COMMAND_INSTANCE),
+        instances: processes.map(({ instance }) => instance),
+        announcePlan: (text) => out.complain(`    ${prefix}: ${text}`),
         // Long faults stall the command for minutes, so the user needs to see why.
         announce: flags.faults || application || process.stderr.isTTY ? (text) => out.complain(`    ${prefix}: ${text}`) : undefined,
         onRefusal: (reason) => out.complain(warn(out.errorStyle, `the store refused a connection, because ${reason}${cure}`)),
         startCommand: start,
-        commandExited: ended,
+        commandExited: ended.then(async ({ code }) => ({ isCutShort: code !== 0 || (await application?.ended)?.kind === "failed" })),
         interrupted: stopped.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {}),
       }).finally(() => finished.abort());
     // Only the report of an application has output of the user's commands.
@@ -129,8 +130,6 @@ export class ChaosJob {
     const hookEnv = { ...baseEnv, TRIMAST_JOB: `${number}` };
     const processes = this.#options.processes.map((planned, i) => ({
       ...planned,
-      // The judges know a command without replicas as the first one.
-      instance: planned.instance || toReplicaName(1),
       env: { ...envs[i], TRIMAST_JOB: `${number}`, TRIMAST_REPLICA: `${planned.replica}`, TRIMAST_SERVICE: planned.service },
     }));
     // A process is recognized by KUBECACHEDIR when it is stopped, and the hooks run beside the load.
@@ -149,7 +148,7 @@ export class ChaosJob {
     if (storeBindHost === undefined) return;
     for (const [i, { instance }] of processes.entries()) {
       const urls = (envs[i]?.["ETCD_ENDPOINTS"] ?? "").split(",").map((url) => withHost(url, storeBindHost));
-      out.complain(ok(out.errorStyle, `${toProcessName(instance) || "the command"} reaches the store at ${urls.join()}`));
+      out.complain(ok(out.errorStyle, `${formatService(instance)} reaches the store at ${urls.join()}`));
     }
   }
 

@@ -2,7 +2,7 @@ import { waitOf } from "../../faults/calls/index.ts";
 import { toFlagName } from "../../faults/chaos/index.ts";
 import { type FaultExperience, lengthOf, type Outage } from "../../faults/experience/index.ts";
 import { toProcessName } from "../../faults/table/index.ts";
-import type { JudgedFinding } from "../../faults/verdict/index.ts";
+import { type JudgedFinding, summarizeRows } from "../../faults/verdict/index.ts";
 import type { ChaosResult } from "./result.ts";
 import { listNotes } from "./wording.ts";
 
@@ -40,15 +40,19 @@ function listFaults({ report: { faults, relay }, verdict, replayCommand }: Chaos
       durationMs: fault.endMs - fault.startMs,
       recoveryMs: fault.healedMs - fault.endMs,
       hadEffect: fault.outcome?.hadEffect ?? false,
-      account: verdict.account[i] ?? null,
+      account: summarizeRows(verdict.account[i] ?? {}),
+      accountByService: Object.fromEntries(Object.entries(verdict.account[i] ?? {}).map(([name, row]) => [toProcessName(name), row])),
       experience: experience === undefined ? null : toExperienceJson(experience),
       replayCommand: replayCommand(i),
     };
   });
 }
 
-const toFindingJson = ({ client, atMs, ...finding }: JudgedFinding) => ({
+const toFindingJson = ({ client, atMs, lastMs: _, ...finding }: JudgedFinding) => ({
   ...finding,
+  cause: finding.cause ?? null,
+  answeredBy: finding.answeredBy ?? null,
+  service: client === undefined ? null : toProcessName(client.user),
   client: client ?? null,
   at: atMs === undefined ? null : new Date(atMs).toISOString(),
   fault: finding.faults[0] ?? null,
@@ -63,7 +67,7 @@ export function toChaosJson(result: ChaosResult) {
     exitCode,
     outcome: verdict.outcome,
     findings: verdict.findings.map(toFindingJson),
-    notJudged: verdict.gaps,
+    notJudged: verdict.gaps.map((gap) => ({ ...gap, service: gap.service === undefined ? null : toProcessName(gap.service) })),
     notes: listNotes(report),
     faults: listFaults(result),
     requests: { total: client.requests, serverErrors: client.serverErrors },

@@ -1,9 +1,9 @@
 import { toFlagName } from "../../faults/chaos/index.ts";
-import { toKindFlag } from "../../faults/findings/index.ts";
-import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.ts";
+import { nameOf, toKindFlag } from "../../faults/findings/index.ts";
+import { type JudgedFinding, type JudgedGap, summarizeRows } from "../../faults/verdict/index.ts";
 import { type JunitCase, toJunitXml } from "../try/junit.ts";
 import type { ChaosResult } from "./result.ts";
-import { FAULT_COLUMNS, formatFinding, formatHeadline, listFaultRows, listNotes } from "./wording.ts";
+import { FAULT_COLUMNS, formatFinding, formatHeadline, isPrinted, listFaultRows, listNotes } from "./wording.ts";
 
 // Formats a chaos run as JUnit XML, with a case for each fault and one for the run as a whole.
 
@@ -22,11 +22,11 @@ function describeFindings({ verdict, replayCommand }: ChaosResult, fault: number
   const [first] = failing;
   return {
     failure: first && {
-      type: toKindFlag(first.kind),
+      type: toKindFlag(nameOf(first)),
       message: toMessage(first),
       text: [...failing.map(toText), replayCommand(fault)].join("\n\n"),
     },
-    warnings: own.filter(({ fails }) => !fails).map(toText),
+    warnings: own.filter((finding) => !finding.fails && isPrinted(finding)).map(toText),
   };
 }
 
@@ -36,7 +36,7 @@ function listFaultCases(result: ChaosResult): readonly JunitCase[] {
   const rows = listFaultRows(result);
   return report.faults.map(({ name, startMs, healedMs }, i) => {
     const { failure, warnings } = describeFindings(result, i);
-    const reasons = Object.values(verdict.account[i] ?? {}).map((cell) => ("why" in cell ? cell.why : undefined));
+    const reasons = Object.values(summarizeRows(verdict.account[i] ?? {})).map((cell) => ("why" in cell ? cell.why : undefined));
     return {
       classname: "chaos",
       name: `fault ${i + 1}: ${toFlagName(name)}`,
@@ -58,7 +58,9 @@ function toRunCase(result: ChaosResult): JunitCase {
     classname: "chaos",
     name: "the whole run",
     tookMs: report.endMs - report.startMs,
-    failure: failure ?? (verdict.outcome === "command failed" ? { type: "exit", message: headline, text: headline } : undefined),
+    failure:
+      failure ??
+      (["command failed", "interrupted"].includes(verdict.outcome) ? { type: "exit", message: headline, text: headline } : undefined),
     ...(verdict.outcome === "not judged" && { error: { message: `no verdict: ${verdict.gaps[0]?.text}`, text: gaps.join("\n\n") } }),
     output: [headline, ...warnings, ...gaps, ...listNotes(report)].join("\n"),
   };

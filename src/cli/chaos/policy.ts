@@ -1,17 +1,17 @@
-import { FINDING_KINDS, type FindingKind, rowOf, toKindFlag } from "../../faults/findings/index.ts";
+import { FINDING_NAMES, type FindingName, rowOf, toKindFlag } from "../../faults/findings/index.ts";
 import type { Policy } from "../../faults/verdict/index.ts";
 import { CliError } from "../errors.ts";
 import type { ChaosFlags, ChosenFaults } from "./flags.ts";
 
 // Parses the flags that decide what fails a chaos run.
 
-const KIND_FLAGS = FINDING_KINDS.filter((kind) => !rowOf(kind).alwaysFails)
+const KIND_FLAGS = FINDING_NAMES.filter((kind) => !rowOf(kind).alwaysFails)
   .map(toKindFlag)
   .sort();
 
-function parseKinds(list: string | undefined, flag: "--fail-on" | "--allow"): readonly FindingKind[] {
+function parseKinds(list: string | undefined, flag: "--fail-on" | "--allow"): readonly FindingName[] {
   return (list?.split(",") ?? []).map((text) => {
-    const kind = FINDING_KINDS.find((known) => toKindFlag(known) === text.trim());
+    const kind = FINDING_NAMES.find((known) => toKindFlag(known) === text.trim());
     if (kind === undefined)
       throw new CliError("TE0002", `${flag}: unknown kind of finding ${JSON.stringify(text)}`, {
         fix: `use any of ${KIND_FLAGS.join(",")}`,
@@ -36,6 +36,7 @@ export function parsePolicy(flags: ChaosFlags, { names, singleNames }: ChosenFau
     hasMaxWait: flags.maxWait !== undefined,
     namedFaults: singleNames,
     groupedFaults: flags.faults === undefined ? [] : names,
+    endsWhenCovered: flags.untilCovered === true,
     hasOnlyOwnFaults: names.length === 0,
   };
 }

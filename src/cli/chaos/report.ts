@@ -9,6 +9,7 @@ import {
   formatFinding,
   formatHeadline,
   formatTotals,
+  isPrinted,
   listFaultRows,
   listNotes,
   listOpenCells,
@@ -44,7 +45,10 @@ export function formatChaosReport(style: Style, result: ChaosResult): string {
     ...quote(details),
     ...(fix === undefined ? [] : [indent(`fix: ${fix}`)]),
   ];
-  const [failing, others] = [verdict.findings.filter(({ fails }) => fails), verdict.findings.filter(({ fails }) => !fails)];
+  const [failing, others] = [
+    verdict.findings.filter(({ fails }) => fails),
+    verdict.findings.filter((finding) => !finding.fails && isPrinted(finding)),
+  ];
   const rows = listFaultRows(result).map((row) => row.map(toOneLine));
   return [
     (verdict.outcome === "passed" ? ok : bad)(style, `${formatHeadline(result)}: ${formatFacts(report)}`),

@@ -1,6 +1,5 @@
 import { HOLDER, VICTIM_ROLES } from "../../faults/chaos/index.ts";
-import { COMMAND_INSTANCE } from "../../faults/journal/index.ts";
-import { toProcessName, toReplicaName, toServiceInstance } from "../../faults/table/index.ts";
+import { COMMAND_INSTANCE, toProcessName, toReplicaName, toServiceInstance } from "../../faults/table/index.ts";
 import { CliError } from "../errors.ts";
 
 // Turns `--service` and `--replicas` into the list of processes that a chaos run starts and judges.

@@ -53,7 +53,7 @@ function bar(scale: Scale, { kind, startMs, endMs, y, height, title }: Bar): Sha
   return svg("rect", { class: kind, x, y, width: Math.max(3, scale.x(endMs) - x), height }, tip(title));
 }
 
-const toLaneName = ({ side, instance }: Party): string => `${toProcessName(instance) || "command"}, ${side === "api" ? "API" : "store"}`;
+const toLaneName = ({ side, instance }: Party): string => `${toProcessName(instance)}, ${side === "api" ? "API" : "store"}`;
 
 function describeMark({ count, outcome, method, master, waitMs }: Mark): string {
   const longest = `${formatShortDuration(waitMs)} for ${method}${master && ` at ${master}`}`;

@@ -1,8 +1,8 @@
 import { effectOf, formatVictims, toFlagName } from "../../faults/chaos/index.ts";
 import { lengthOf, type Outage, SLOW_CALL_MS } from "../../faults/experience/index.ts";
-import { formatClient, toKindFlag } from "../../faults/findings/index.ts";
+import { formatClient, formatService, toKindFlag } from "../../faults/findings/index.ts";
 import { formatShortDuration } from "../../faults/table/index.ts";
-import { type Cell, type JudgedFinding, QUESTIONS } from "../../faults/verdict/index.ts";
+import { type Cell, type JudgedFinding, QUESTIONS, summarizeRows } from "../../faults/verdict/index.ts";
 import { pluralize } from "../../lib/base/words/index.ts";
 import { type ApplicationSummary, type ChaosReport, nameOfReplica } from "../../testing/chaos/index.ts";
 import type { ChaosResult } from "./result.ts";
@@ -10,9 +10,11 @@ import type { ChaosResult } from "./result.ts";
 // Words the parts of a chaos report that the text, the page and the JUnit file share.
 
 const EMPTY_CELL = "-";
-const CELL_WORDS: Readonly<Record<Cell["state"], string>> = {
+export const CELL_WORDS: Readonly<Record<Cell["state"], string>> = {
   passed: "ok",
   failed: "FAILED",
+  checked: "checked",
+  allowed: "allowed",
   "not applicable": EMPTY_CELL,
   "not judged": "?",
 };
@@ -24,7 +26,13 @@ export function formatHeadline({ verdict: { outcome, findings }, exitCode }: Cha
     [findings.filter(({ fails, level }) => !fails && level === "warning").length, "warning"],
   ] as const;
   const found = counts.flatMap(([count, noun]) => (count === 0 ? [] : pluralize(count, noun))).join(", ");
-  const words = { passed: "passed", failed: "failed", "not judged": "no verdict", "command failed": `the command exited with ${exitCode}` };
+  const words = {
+    passed: "passed",
+    failed: "failed",
+    "not judged": "no verdict",
+    interrupted: "interrupted",
+    "command failed": `the command exited with ${exitCode}`,
+  };
   return `${words[outcome]}${found && ` (${found})`}`;
 }
 
@@ -32,8 +40,8 @@ export function formatFacts({ faults, relay, seed, startMs, endMs }: ChaosReport
   return `${pluralize(faults.length, "fault")} and ${pluralize(relay.callCount, "call")} in ${formatShortDuration(endMs - startMs)}, with seed ${seed}`;
 }
 
-export function formatFinding({ kind, client, text, count }: JudgedFinding): string {
-  return `${toKindFlag(kind)}: ${client ? `${formatClient(client)} ` : ""}${text}${count > 1 ? ` (${count} times)` : ""}`;
+export function formatFinding({ kind, cause, client, text, count }: JudgedFinding): string {
+  return `${toKindFlag(kind)}${cause ? ` (${toKindFlag(cause)})` : ""}: ${client ? `${formatClient(client)} ` : ""}${text}${count > 1 ? ` (${count} times)` : ""}`;
 }
 
 export function formatFaultsOf({ faults: indexes }: JudgedFinding, { faults }: ChaosReport): string {
@@ -55,7 +63,7 @@ function formatOutage(outage: Outage | undefined): string {
 
 export const FAULT_COLUMNS = ["fault", "victims", "at", "for", ...QUESTIONS, "calls", "failed", "longest outage"] as const;
 
-/** Returns one row for each fault. A call that its client gave up counts as failed. */
+/** Returns one row for each fault, with the worst cell of its services. A call that its client gave up counts as failed. */
 export function listFaultRows({ report: { faults, relay, startMs, endMs }, verdict }: ChaosResult): readonly (readonly string[])[] {
   return faults.map((fault, i) => {
     const { calls = 0, failed = 0, cancelled = 0, longestOutage, noConnectionMs = 0 } = relay.byFault[i] ?? {};
@@ -66,7 +74,7 @@ export function listFaultRows({ report: { faults, relay, startMs, endMs }, verdi
       formatVictims(fault) || EMPTY_CELL,
       `+${formatShortDuration(fault.startMs - startMs)}`,
       formatShortDuration(Math.min(fault.endMs, endMs) - fault.startMs),
-      ...QUESTIONS.map((question) => CELL_WORDS[verdict.account[i]?.[question].state ?? "not judged"]),
+      ...QUESTIONS.map((question) => CELL_WORDS[summarizeRows(verdict.account[i] ?? {})[question].state]),
       `${calls}`,
       `${failed + cancelled}`,
       wasRefused ? `${formatShortDuration(noConnectionMs)} without a connection` : formatOutage(longestOutage),
@@ -74,14 +82,25 @@ export function listFaultRows({ report: { faults, relay, startMs, endMs }, verdi
   });
 }
 
-/** Explains each question mark in the table. */
+/** Explains the question marks in the table that are no reason for exit code 3, and so are not explained above it. */
 export function listOpenCells({ verdict: { account } }: ChaosResult): readonly string[] {
-  const numbersByReason = new Map<string, Set<number>>();
-  for (const [i, row] of account.entries())
-    for (const cell of Object.values(row))
-      if (cell.state === "not judged") numbersByReason.set(cell.why, (numbersByReason.get(cell.why) ?? new Set<number>()).add(i + 1));
-  return [...numbersByReason].map(([why, numbers]) => `? in ${numbers.size > 1 ? "faults" : "fault"} ${[...numbers].join(", ")}: ${why}`);
+  const byReason = new Map<string, { readonly numbers: Set<number>; readonly services: Set<string> }>();
+  for (const [i, rows] of account.entries())
+    for (const [service, row] of Object.entries(rows))
+      for (const cell of Object.values(row)) {
+        if (cell.state !== "not judged" || cell.isAsked) continue;
+        const { numbers, services } = byReason.getOrInsert(cell.why, { numbers: new Set(), services: new Set() });
+        numbers.add(i + 1);
+        services.add(formatService(service));
+      }
+  return [...byReason].map(([why, { numbers, services }]) => {
+    const whose = services.size < Object.keys(account[0] ?? {}).length ? ` for ${[...services].join(", ")}` : "";
+    return `? in ${numbers.size > 1 ? "faults" : "fault"} ${[...numbers].join(", ")}${whose}: ${why}`;
+  });
 }
+
+/** Returns whether the text report prints the finding by itself. What is not judged appears among the gaps, unless it was answered. */
+export const isPrinted = ({ fails, level }: JudgedFinding): boolean => fails || level === "failure" || level === "warning";
 
 function listRestarts({ restarts }: ApplicationSummary): readonly string[] {
   return [...new Set(restarts.map(nameOfReplica))].sort().map((replica) => {

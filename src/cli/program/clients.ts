@@ -55,6 +55,7 @@ export function addTestingCommands(
     .option("--patience <duration>", "how long --ready and --check may keep failing (default: 90s)")
     .option("--replicas <n>", "with --chaos: run the command n times, each with $TRIMAST_REPLICA and an identity of its own")
     .option("--until-covered", "with --chaos: restart the command if it exits, and stop it when each fault was tried")
+    .option("--test-suite", "with --chaos: the command is a test suite; its exit code is its check, and its watches are not judged")
     .addOption(outputFormatOption())
     .option("--recording <file>", "where to save the recording of the run if the command fails (default: trimast-TIME.recording.gz)")
     .option("--no-recording", "do not write a recording")

@@ -40,6 +40,7 @@ const CHAOS_FLAGS: Readonly<Record<keyof ChaosFlags, string>> = {
   patience: "--patience",
   replicas: "--replicas",
   untilCovered: "--until-covered",
+  testSuite: "--test-suite",
   output: "--output",
   failOn: "--fail-on",
   allow: "--allow",

@@ -3,7 +3,6 @@ import type { Side } from "../table/index.ts";
 /** Says whose connection this is. */
 export interface Party {
   readonly side: Side;
-  /** The replica's name, or "" for a command without replicas. */
   readonly instance: string;
 }
 
@@ -50,7 +49,6 @@ export const CONNECTING = "a connection";
 export const waitOf = ({ expects, startMs, endMs }: Call): number => (expects === "nothing" ? 0 : endMs - startMs);
 
 export const toPartyKey = ({ side, instance }: Party): string => `${side}\n${instance}`;
-export const toCallerKey = (call: Party & Pick<Call, "agent">): string => `${toPartyKey(call)}\n${call.agent}`;
 
 /** A connection begins when its master first responds. It is "lost" if the master closed or reset it. */
 export interface ConnectionEvent extends Party {
@@ -60,12 +58,19 @@ export interface ConnectionEvent extends Party {
   readonly agent: string;
 }
 
+export interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
 /** The relay reports this several times a second. */
 export interface RelayBatch {
   readonly atMs: number;
   readonly ended: readonly Call[];
   readonly waiting: readonly Call[];
   readonly connections: readonly ConnectionEvent[];
+  /** In these periods, the relay's own timer did not fire, so the machine was stalled. */
+  readonly stalls: readonly Period[];
   /** Each text says why some traffic was not recorded. */
   readonly notSeen: readonly string[];
   /** Counts the connections that the relay accepted and had to reset, because their master had just closed its port. */

@@ -4,8 +4,8 @@ export {
   type ConnectionEvent,
   type Outcome,
   type Party,
+  type Period,
   type RelayBatch,
-  toCallerKey,
   toPartyKey,
   waitOf,
 } from "./call.ts";

@@ -40,8 +40,12 @@ export interface Attack {
   perform(context: AttackContext): Promise<readonly string[]>;
   /** An attack that aims at clients says whether it has any, and whether some of them have not met it yet. */
   findTargets?(): "none" | "new" | "met";
-  /** Counts the plays that it takes to meet the new targets, if that may be more than one. */
-  countRounds?(): number;
+  /** It takes at most this many plays to meet all targets. The default is one. */
+  readonly roundsMax?: number;
+  /** One play and the pause after it usually take this long, if that is more than for a short fault. */
+  readonly typicalMs?: number;
+  /** Makes the targets of the last play new again. */
+  undo?(): void;
   /** This is awaited after the fault has been healed, so that the attack can observe how the clients return. */
   conclude?(): Promise<FaultOutcome>;
 }
@@ -51,8 +55,8 @@ export interface FaultOutcome {
   readonly hadEffect: boolean;
   /** This describes what was missing if the fault had no effect on a client. */
   readonly whyNot: string;
-  /** The fault had its effect, but the evidence does not show how any client coped. */
-  readonly isInconclusive?: boolean;
+  /** This says why the fault missed its aim. It then counts as not played. */
+  readonly miss?: string | undefined;
   /** An attack that aims at clients lists them here. */
   readonly targets: readonly { readonly client: ClientId; readonly hadEffect: boolean }[];
   /** If the seed chose the victims, this names them for another run (`victims.ts`). */

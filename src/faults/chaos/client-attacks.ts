@@ -1,8 +1,8 @@
-import { type ClientId, RETURN_MS, toClientKey, toFaultId } from "../findings/index.ts";
-import { type ClientFault, isReplicaUser } from "../table/index.ts";
+import { type ClientId, formatService, RETURN_MS, toClientKey, toFaultId } from "../findings/index.ts";
+import { type ClientFault, isServiceInstance } from "../table/index.ts";
 import { type FaultOutcome, toOutcome } from "./attacks.ts";
 import type { LongAttack } from "./long-attacks.ts";
-import { type Stage, Targets, waitFor } from "./stage.ts";
+import { countReplicasMax, type Stage, Targets, waitFor } from "./stage.ts";
 
 // Defines the attacks that leave the masters running. Each is a script of faults from the table of client faults, and is played for
 // all of its clients at the same time.
@@ -16,6 +16,7 @@ const ACCEPTED_MS = 1_500;
 /** A client's reaction is observed for this long before the next fault can confuse it. */
 const REACTION_MS = 3_000;
 const NEXT_WRITE_MS_MAX = 10_000;
+const TYPICAL_MS = 12_000;
 const OVERLOAD_MS = 4_000;
 /** Longer leases are left alone. Revoking them would be quicker, but a client's own timer could not protect it against that. */
 const LEASE_SECONDS_MAX = 60;
@@ -32,14 +33,14 @@ interface Scene {
 
 export interface ClientScript {
   findClients(stage: Stage): readonly ClientId[];
-  /** Resolves to false if the script has seen that its effect is missing. */
+  /** Resolves to false if the script has seen that it missed its aim. */
   play(scene: Scene): Promise<unknown>;
   /** This waits for evidence that comes after the fault's end. */
   observeAfterwards?(scene: Scene): Promise<unknown>;
   /** The script has had its effect only if the journals show that one of these faults hit the client. */
   readonly provenBy: readonly ClientFault["kind"][];
   readonly whyNot: string;
-  /** The script is played for one replica at a time, so that the others can take over. */
+  /** The script is played for one replica of each service at a time, so that the others can take over. */
   readonly sparesRivals?: true;
 }
 
@@ -52,9 +53,14 @@ export function createClientAttack(stage: Stage, script: ClientScript): LongAtta
   let results: FaultOutcome["targets"] = [];
   let startMs = 0;
   return {
+    roundsMax: sparesRivals ? countReplicasMax(stage.services.processes) : 1,
+    typicalMs: TYPICAL_MS,
     findTargets: () => targets.state,
+    undo: targets.undo,
     perform: async () => {
-      const clients = targets.take((candidates) => (sparesRivals ? keepFirstReplica(candidates) : candidates).slice(0, CLIENTS_MAX));
+      const clients = targets.take((candidates) =>
+        (sparesRivals ? keepOneReplicaEach(stage, candidates) : candidates).slice(0, CLIENTS_MAX),
+      );
       startMs = stage.nowMs();
       results = await Promise.all(
         clients.map(async (client) => ({ client, hadEffect: (await play({ stage, client, startMs })) !== false })),
@@ -66,17 +72,16 @@ export function createClientAttack(stage: Stage, script: ClientScript): LongAtta
       await waitFor(stage, 0);
       await Promise.all(results.map(({ client }) => observeAfterwards?.({ stage, client, startMs })));
       const wasHit = (client: ClientId): boolean => provenBy.some((kind) => stage.observer.wasHit(kind, client, startMs));
-      return toOutcome(
-        results.map(({ client, hadEffect }) => ({ client, hadEffect: hadEffect && wasHit(client) })),
-        whyNot,
-      );
+      const missed = results.find(({ hadEffect }) => !hadEffect);
+      const hits = results.map(({ client, hadEffect }) => ({ client, hadEffect: hadEffect && wasHit(client) }));
+      return { ...toOutcome(hits, whyNot), miss: missed && `it missed its aim at ${formatService(missed.client.user)}` };
     },
   };
 }
 
-function keepFirstReplica(clients: readonly ClientId[]): readonly ClientId[] {
-  const first = clients.find(({ user }) => isReplicaUser(user));
-  return clients.filter(({ user }) => !isReplicaUser(user) || user === first?.user);
+function keepOneReplicaEach({ services: { processes } }: Stage, clients: readonly ClientId[]): readonly ClientId[] {
+  const serviceOf = ({ user }: ClientId): string => processes.find(({ instance }) => instance === user)?.service ?? user;
+  return clients.filter((client) => clients.find((first) => serviceOf(first) === serviceOf(client))?.user === client.user);
 }
 
 async function withFault<T>(
@@ -84,9 +89,9 @@ async function withFault<T>(
   fault: Omit<ClientFault, keyof ClientId>,
   during?: () => Promise<T>,
 ): Promise<T | undefined> {
-  const id = toFaultId(fault.kind, client);
+  const [id, { side, user }] = [toFaultId(fault.kind, client), client];
   try {
-    await stage.setFault(id, { ...fault, ...client });
+    await stage.setFault(id, { ...fault, side, user, ...(isServiceInstance(user) && { instance: user }) });
     return await during?.();
   } finally {
     await stage.endFault(id);
@@ -176,7 +181,7 @@ export const LEASE_LOSS: ClientScript = {
     stage.waitUntil(
       () => !stage.observer.mayStillWorkUnderLostLock(client),
       RELEASE_MS_MAX,
-      () => `${client.user} to release the lock that it has lost`,
+      () => `${formatService(client.user)} to release the lock that it has lost`,
     ),
 };
 
@@ -196,10 +201,6 @@ export const OVERLOAD: ClientScript = {
   provenBy: ["write-throttle", "read-error"],
   whyNot: "no call was refused",
   findClients: (stage) => findUses(stage, "calls").map(({ client }) => client),
-  play: async (scene) => {
-    const { stage, client } = scene;
-    const uses = findUses(stage, "calls").filter((use) => toClientKey(use.client) === toClientKey(client));
-    await withFault(scene, { kind: "write-throttle" }, () => withFault(scene, { kind: "read-error" }, () => waitFor(stage, OVERLOAD_MS)));
-    stage.observer.expectReturn(uses, stage.nowMs());
-  },
+  play: (scene) =>
+    withFault(scene, { kind: "write-throttle" }, () => withFault(scene, { kind: "read-error" }, () => waitFor(scene.stage, OVERLOAD_MS))),
 };

@@ -1,13 +1,14 @@
+import { assertDefined } from "../../lib/base/index.ts";
 import {
   type ClientOutage,
   type FailoverCheck,
+  formatService,
   type MasterState,
   RETURN_MS,
   toClientKey,
   toUseKey,
   type Use,
   WAKE_MS,
-  type WaitCheck,
 } from "../findings/index.ts";
 import type { Side } from "../table/index.ts";
 import { type Attack, killAttack, partitionAttack, pauseAttack, toOutcome } from "./attacks.ts";
@@ -28,8 +29,9 @@ const SHORT_ATTACKS = { down: killAttack, paused: pauseAttack, "cut off": partit
 /** After 30 s of refused connections, gRPC's default backoff has grown to about this. */
 const COMEBACK_MS_MAX = 20_000;
 const OUTAGE_MS = 30_000;
+const TYPICAL_MS = { failover: 15_000, outage: 45_000 };
 
-export type LongAttack = Required<Pick<Attack, "perform" | "findTargets" | "conclude">> & Pick<Attack, "countRounds">;
+export type LongAttack = Required<Pick<Attack, "perform" | "findTargets" | "undo" | "conclude" | "roundsMax" | "typicalMs">>;
 
 /** Sorts the masters by their number of uses, the busiest first. */
 function sortByUse(names: readonly string[], uses: readonly Use[]): readonly string[] {
@@ -38,48 +40,49 @@ function sortByUse(names: readonly string[], uses: readonly Use[]): readonly str
 }
 
 function describeWait(reason: ClientOutage | boolean, { waitingUses: [use] }: FailoverCheck): string {
-  if (typeof reason === "object") return `${reason.client.user} to get a response to ${reason.call.method}`;
+  if (typeof reason === "object") return `${formatService(reason.client.user)} to get a response to ${reason.call.method}`;
   if (use === undefined) return "the clients to leave that master";
-  return `${use.client.user} to move its ${use.kind} to another master`;
+  return `${formatService(use.client.user)} to move its ${use.kind} to another master`;
 }
 
-/** Keeps the busiest master in this state until its clients have left it. */
+/** Keeps the busiest minority of the masters in this state until their clients have left them. */
 export function createFailoverAttack(stage: Stage, state: MasterState): LongAttack {
-  const { observer } = stage;
-  // A client with one endpoint cannot leave its master, so waiting for it again would show nothing new.
-  const listUses = () =>
-    observer.activity.uses(stage.nowMs()).filter(({ client }) => !observer.findings.hasFailure(client, "one endpoint"));
-  const targets = new Targets(listUses, toUseKey);
-  let check: FailoverCheck;
-  let waits: WaitCheck;
+  const { activity } = stage.observer;
+  const targets = new Targets(() => activity.uses(stage.nowMs()), toUseKey);
+  const minority = Math.max(1, Math.floor((stage.masterCount - 1) / 2));
+  const limitMs = FAILOVER_MS_MAX[state];
+  const getChecks = () => assertDefined(stage.observer.failover, "a failover");
   let isCutShort = false;
   let uses: readonly Use[] = [];
   return {
+    roundsMax: Math.ceil(stage.masterCount / minority),
+    typicalMs: TYPICAL_MS.failover,
     findTargets: () => targets.state,
-    countRounds: () => new Set(targets.unmet.map(({ master }) => master)).size,
+    undo: targets.undo,
     perform: (context) => {
-      uses = targets.take((candidates) => {
-        const [busiest] = sortByUse(context.masters.names, candidates);
-        return candidates.filter(({ master }) => master === busiest);
-      });
       const startMs = stage.nowMs();
-      const [master = ""] = sortByUse(context.masters.names, uses);
-      ({ failover: check, waits } = observer.beginFailover({ state, uses, startMs, master, limitMs: FAILOVER_MS_MAX[state] }));
-      const isOverdue = ({ client }: Use): boolean => stage.nowMs() - startMs >= FAILOVER_MS_MAX[state][client.side];
+      let masters: readonly string[] = [];
+      uses = targets.take((candidates) => {
+        const used = context.masters.names.filter((name) => candidates.some(({ master }) => master === name));
+        masters = sortByUse(used, candidates).slice(0, minority);
+        return candidates.filter(({ master }) => masters.includes(master));
+      });
+      stage.tell({ kind: "failover began", state, startMs, masters, limitMs });
+      const { uses: check, waits } = getChecks();
+      const isOverdue = ({ client }: Use): boolean => stage.nowMs() - startMs >= limitMs[client.side];
       const wait = async (shortMs: number): Promise<void> => {
         await waitFor(stage, shortMs);
         const isDecided = (): boolean => check.waitingUses.every(isOverdue) && waits.findReasonToHold(stage.nowMs()) === false;
         await stage.waitUntil(isDecided, Number.POSITIVE_INFINITY, () => describeWait(waits.findReasonToHold(stage.nowMs()), check));
-        waits.end(stage.nowMs());
         isCutShort = stage.isOver();
         const revision = check.waitingUses.length > 0 && !isCutShort ? await stage.readRevision() : 0;
-        check.end(stage.nowMs(), revision);
-        observer.expectReturn(check.waitingUses, stage.nowMs());
+        stage.tell({ kind: "failover ended", atMs: stage.nowMs(), revision });
       };
-      return SHORT_ATTACKS[state](state, 1, async () => [master]).perform({ ...context, wait });
+      return SHORT_ATTACKS[state](state, 1, async () => masters).perform({ ...context, wait });
     },
     conclude: async () => {
-      if (check.waitingUses.length > 0) {
+      const { uses: check, waits } = getChecks();
+      if (!check.hasAllMoved) {
         await stage.waitUntil(
           () => check.hasAllEvidence,
           state === "down" ? COMEBACK_MS_MAX : WAKE_MS,
@@ -87,10 +90,13 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
         );
         await waitFor(stage, WAKE_MS);
       }
-      const isJudged = observer.concludeFailover({ isCutShort });
-      const idleUses = new Set(check.idleUses);
-      const affected = uses.map((use) => ({ client: use.client, hadEffect: !idleUses.has(use) || waits.wasAffected(use.client) }));
-      return { ...toOutcome(affected, "no call needed that master"), isInconclusive: !isJudged };
+      stage.tell({ kind: "failover concluded", isCutShort });
+      const idleUses = new Set(check.idleUses.map(toUseKey));
+      const affected = uses.map((use) => ({
+        client: use.client,
+        hadEffect: !idleUses.has(toUseKey(use)) || waits.wasAffected(use.client),
+      }));
+      return toOutcome(affected, "no call needed that master");
     },
   };
 }
@@ -102,7 +108,10 @@ export function createOutageAttack(stage: Stage, extent: "majority" | "all"): Lo
   const targets = new Targets(listUses, ({ client }) => toClientKey(client));
   let uses: readonly Use[] = [];
   return {
+    roundsMax: 1,
+    typicalMs: TYPICAL_MS.outage,
     findTargets: () => targets.state,
+    undo: targets.undo,
     perform: (context) => {
       const { names } = context.masters;
       targets.take();
@@ -112,7 +121,6 @@ export function createOutageAttack(stage: Stage, extent: "majority" | "all"): Lo
     },
     conclude: async () => {
       const healedMs = stage.nowMs();
-      observer.expectReturn(uses, healedMs);
       await stage.waitUntil(
         () => uses.every((use) => observer.activity.hasReturned(use, healedMs)),
         RETURN_MS,

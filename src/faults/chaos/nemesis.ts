@@ -19,6 +19,10 @@ export interface FaultRecord {
   endMs: number;
   /** When all masters accepted writes again. */
   healedMs: number;
+  /** The command ended before the fault had run its course. */
+  isCutShort?: true;
+  /** The clients had been observed and checked at this time. */
+  concludedMs?: number;
   /** This is set once the attack has observed its clients. */
   outcome?: FaultOutcome | undefined;
 }
@@ -49,9 +53,15 @@ export interface NemesisOptions {
   readonly onCovered?: () => Promise<void>;
   /** `onCovered` is delayed while this returns false. By default, it is delayed until there has been a fault. */
   readonly mayBeCovered?: () => boolean;
-  /** An attack without an effect counts as untried until it has been performed this often. The default is once. */
-  readonly attemptsMax?: number;
+  /** If true, an attack that has had no effect is played again. */
+  readonly repeatsIneffective?: boolean;
+  /** Returns whether a premise of the run did not hold during this fault, which is then played again. */
+  readonly isBreached?: (fault: FaultRecord) => boolean;
 }
+
+/** An attack is played again at most this often. All attacks together have one such replay each, and one more. */
+const REPLAYS_MAX = 2;
+const SHORT_FAULT_TYPICAL_MS = 7_000;
 
 /** Injects faults one at a time and heals each before the next, so that every effect has a single cause. */
 export class Nemesis {
@@ -62,6 +72,8 @@ export class Nemesis {
   #isCovered = false;
   #untried: Attack[] = [];
   readonly #coverage = new Map<string, Coverage>();
+  readonly #replayed: Attack[] = [];
+  readonly #played: Attack[] = [];
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -78,13 +90,24 @@ export class Nemesis {
       if (!this.#isStopped) await beforeFault?.();
       const attack = this.#isStopped ? undefined : await this.#chooseAttack(untried);
       if (attack === undefined || this.#isStopped) continue;
-      await this.#attack(attack);
-      if (this.#needsAnotherAttempt(attack)) untried.unshift(attack);
+      const record = await this.#attack(attack);
+      if (!this.#needsReplay(attack, record)) continue;
+      this.#replayed.push(attack);
+      attack.undo?.();
+      untried.unshift(attack);
     }
   }
-  /** Counts the plays that are still needed for the targets that exist now. */
+  /** All attacks are covered or given up after this many plays, replays included. The time is that of a run without replays. */
+  get plan(): { readonly playsMax: number; readonly typicalMs: number } {
+    const { attacks } = this.#options;
+    return {
+      playsMax: attacks.reduce((sum, { roundsMax = 1 }) => sum + roundsMax + 1, 1),
+      typicalMs: attacks.reduce((sum, { roundsMax = 1, typicalMs = SHORT_FAULT_TYPICAL_MS }) => sum + roundsMax * typicalMs, 0),
+    };
+  }
+  /** At most this many plays are left until the coverage ends. The count never rises. */
   get remaining(): number {
-    return this.#options.attacks.reduce((sum, attack) => sum + this.#countPlays(attack), 0);
+    return this.#isCovered ? 0 : Math.max(0, this.plan.playsMax - this.#played.length);
   }
   /** An attack that was cut short by `stop` stays due. */
   coverageOf(name: string): Coverage {
@@ -95,9 +118,9 @@ export class Nemesis {
     this.#isStopped = true;
   }
 
-  #countPlays(attack: Attack): number {
+  #isDue(attack: Attack): boolean {
     const targets = attack.findTargets?.();
-    return targets === "new" ? (attack.countRounds?.() ?? 1) : Number(targets !== "none" && this.#untried.includes(attack));
+    return targets === "new" || (targets !== "none" && this.#untried.includes(attack));
   }
 
   #updateCoverage(): void {
@@ -105,13 +128,18 @@ export class Nemesis {
       const wasPlayed = this.faults.some(({ name }) => name === attack.name);
       // An attack whose targets have left before its turn stays due.
       const idle = wasPlayed ? "met" : (this.#coverage.get(attack.name) ?? "no target");
-      this.#coverage.set(attack.name, this.#countPlays(attack) > 0 ? "due" : idle);
+      this.#coverage.set(attack.name, this.#isDue(attack) ? "due" : idle);
     }
   }
 
-  #needsAnotherAttempt(attack: Attack): boolean {
-    const attempts = this.faults.filter(({ name }) => name === attack.name);
-    return attempts.length < (this.#options.attemptsMax ?? 1) && !attempts.some(({ outcome }) => outcome?.hadEffect);
+  #hasHadEffect(attack: Attack): boolean {
+    return this.faults.some(({ name, outcome }) => name === attack.name && outcome?.hadEffect);
+  }
+
+  #needsReplay(attack: Attack, record: FaultRecord): boolean {
+    const { attacks, isBreached, repeatsIneffective = false } = this.#options;
+    if (this.#replayed.length > attacks.length || this.#replayed.filter((other) => other === attack).length >= REPLAYS_MAX) return false;
+    return record.outcome?.miss !== undefined || isBreached?.(record) === true || (repeatsIneffective && !this.#hasHadEffect(attack));
   }
 
   /** An attack without clients is put off, and one with new clients is preferred to a mere repetition. */
@@ -119,20 +147,22 @@ export class Nemesis {
     const { attacks, random, onCovered, mayBeCovered = () => this.faults.length > 0 } = this.#options;
     this.#updateCoverage();
     const possible = attacks.filter((attack) => attack.findTargets?.() !== "none");
-    const untriedIndex = untried.findLastIndex((attack) => possible.includes(attack));
+    const playable = this.#isCovered || this.remaining > 0 ? possible : [];
+    const untriedIndex = untried.findLastIndex((attack) => playable.includes(attack));
     if (untriedIndex >= 0) return untried.splice(untriedIndex, 1)[0];
 
-    const withNewTargets = possible.filter((attack) => attack.findTargets?.() === "new");
+    const withNewTargets = playable.filter((attack) => attack.findTargets?.() === "new");
     if (withNewTargets.length > 0) return pickWeightedAttack(random, withNewTargets);
-    if (!this.#isCovered && onCovered !== undefined && mayBeCovered()) {
+    if (!this.#isCovered && (this.remaining === 0 || mayBeCovered())) {
       this.#isCovered = true;
-      await onCovered();
+      await onCovered?.();
       return this.#isStopped ? undefined : this.#chooseAttack(untried);
     }
-    return possible.length > 0 ? pickWeightedAttack(random, possible) : undefined;
+    // While the run waits for a target, mere repetitions would use up the plays that it has announced.
+    return possible.length > 0 && (this.#isCovered || !this.#options.repeatsIneffective) ? pickWeightedAttack(random, possible) : undefined;
   }
 
-  async #attack(attack: Attack): Promise<void> {
+  async #attack(attack: Attack): Promise<FaultRecord> {
     const { masters, random, baseFaultMs, nowMs, wait } = this.#options;
     const record: FaultRecord = {
       name: attack.name,
@@ -141,7 +171,8 @@ export class Nemesis {
       endMs: Number.POSITIVE_INFINITY,
       healedMs: Number.POSITIVE_INFINITY,
     };
-    const isRetry = this.faults.some(({ name }) => name === attack.name) && this.#needsAnotherAttempt(attack);
+    const isRetry = this.#replayed.includes(attack) && !this.#hasHadEffect(attack);
+    this.#played.push(attack);
     this.faults.push(record);
     const aimAt = (victims: readonly string[], services?: readonly string[]): void => {
       record.victims = victims;
@@ -151,17 +182,19 @@ export class Nemesis {
     try {
       // `perform` injects the fault, and resolves with the names of the affected masters when it is time to heal them.
       const performed = attack.perform({ masters, random, wait, aimAt, isRetry, durationMs: minDurationMs + random.below(minDurationMs) });
-      // The attack has taken its targets by now, so they no longer count as remaining.
       this.#options.onFault?.(attack.name);
       record.victims = await performed;
       record.endMs = nowMs();
       if (!this.#isStopped) this.#updateCoverage();
+      else if (attack.typicalMs !== undefined) record.isCutShort = true;
     } finally {
       await masters.heal();
     }
     record.healedMs = nowMs();
     record.outcome = await attack.conclude?.();
     await this.#options.afterFault?.(record);
+    record.concludedMs = nowMs();
+    return record;
   }
 }
 

@@ -1,7 +1,7 @@
 import { type LockHolder, RETURN_MS, type Use, WAKE_MS } from "../findings/index.ts";
-import { formatShortDuration, type ServiceVerb, toInstance, toProcessName } from "../table/index.ts";
+import { formatShortDuration, type ServiceVerb, toProcessName } from "../table/index.ts";
 import type { Attack, FaultOutcome } from "./attacks.ts";
-import { type ServiceProcess, type Stage, Targets, waitFor } from "./stage.ts";
+import { countReplicasMax, type ServiceProcess, type Stage, Targets, waitFor } from "./stage.ts";
 
 // Defines the faults that hit one process of the application while all masters serve, such as "pause@worker" or "kill@holder".
 
@@ -12,13 +12,14 @@ const SLOW_SERVICE_MS = 500;
 /** Longer leases are not waited for. */
 const LEASE_SECONDS_MAX = 60;
 const LEASE_END_MS_MAX = 90_000;
+const TYPICAL_MS = 20_000;
 /** A request that was on its way may still reach a master this long after its sender was hit. */
 const IN_FLIGHT_MS = 2_000;
 
 /** Returns the processes that a service's name, a replica's name or `holder` stands for now. */
 export function findProcesses({ services: { processes }, observer, nowMs }: Stage, victim: string): readonly ServiceProcess[] {
   if (victim !== HOLDER) return processes.filter(({ instance, service }) => service === victim || toProcessName(instance) === victim);
-  const holders = processes.filter(({ instance }) => observer.holders(nowMs()).some(({ user }) => toInstance(user) === instance));
+  const holders = processes.filter(({ instance }) => observer.holders(nowMs()).some(({ user }) => user === instance));
   // A single process may hold a key only to announce itself. One with a standby is more likely the leader that the user means.
   const contested = holders.filter((holder) => processes.some((other) => other !== holder && other.service === holder.service));
   return contested.length > 0 ? contested : holders;
@@ -34,6 +35,7 @@ export class ServiceCheck {
   /** The process holds these locks, and has a standby. */
   readonly #locks: readonly LockHolder[];
   readonly #standbys: readonly string[];
+  readonly #hadLock: boolean;
   #effectMs = Number.POSITIVE_INFINITY;
   #endMs = Number.POSITIVE_INFINITY;
   #leaseLostMs: number | undefined;
@@ -41,7 +43,7 @@ export class ServiceCheck {
   #wasTakeoverJudged = false;
 
   constructor(stage: Stage, { instance, service }: ServiceProcess, verb: ServiceVerb) {
-    const isOwn = (user: string): boolean => toInstance(user) === instance;
+    const isOwn = (user: string): boolean => user === instance;
     const { observer } = stage;
     this.#stage = stage;
     this.#instance = instance;
@@ -54,6 +56,7 @@ export class ServiceCheck {
     this.#standbys = stage.services.processes.flatMap((other) =>
       other.service === service && other.instance !== instance ? other.instance : [],
     );
+    this.#hadLock = verb !== "slow" && observer.holders(stage.nowMs()).some(({ user }) => isOwn(user));
     const mayLoseLocks = this.#leaseIds.size > 0 && this.#standbys.length > 0;
     this.#locks = mayLoseLocks ? observer.holders(stage.nowMs()).filter(({ user }) => isOwn(user)) : [];
   }
@@ -66,10 +69,17 @@ export class ServiceCheck {
   /** Call this regularly during the fault. It returns whether the process has had leases, and has lost them all. */
   hasLostLeases(): boolean {
     const { observer, nowMs } = this.#stage;
-    const isOwn = (user: string): boolean => toInstance(user) === this.#instance;
-    const holdsLease = observer.heldLeases(nowMs()).some(({ id, client }) => this.#leaseIds.has(id) && isOwn(client.user));
+    const holdsLease = observer.heldLeases(nowMs()).some(({ id, client }) => this.#leaseIds.has(id) && client.user === this.#instance);
     if (this.#leaseIds.size > 0 && !holdsLease) this.#leaseLostMs ??= nowMs();
     return this.#leaseLostMs !== undefined;
+  }
+
+  /** This says why a fault that was meant to outlast the process's lock did not. */
+  get missedLock(): string | undefined {
+    const isMissed = this.#hadLock && this.#leaseLostMs === undefined;
+    return isMissed
+      ? `${toProcessName(this.#instance)} kept its lock; only leases of up to ${LEASE_SECONDS_MAX} s are outlasted`
+      : undefined;
   }
 
   /** Keeps the fault until the process's leases have expired and a standby has had its time to take over. */
@@ -94,7 +104,6 @@ export class ServiceCheck {
   end(): void {
     this.#endMs = this.#stage.nowMs();
     this.#hasGoneOn = this.#isStillCalling;
-    if (this.#verb !== "slow") this.#stage.observer.addReturn(this.#instance, this.#endMs);
     if (!this.hasLostLeases() || this.#locks.length === 0) return;
     const vacantMs = this.#stage.nowMs() - (this.#leaseLostMs ?? 0);
     const [orphaned] = this.#orphanedLocks;
@@ -102,14 +111,8 @@ export class ServiceCheck {
     if (orphaned === undefined || !this.#wasTakeoverJudged) return;
     const text = `did not take ${orphaned.lock} in the ${formatShortDuration(vacantMs)} after ${toProcessName(this.#instance)} had lost it`;
     // The cluster cannot know that these replicas were meant to be standbys, so this is no proof.
-    for (const user of this.#standbys)
-      this.#stage.observer.findings.add({
-        kind: "no takeover",
-        level: "warning",
-        client: { side: "store", user },
-        text,
-        atMs: this.#effectMs,
-      });
+    const finding = { kind: "no takeover", level: "not judged", text, atMs: this.#effectMs } as const;
+    for (const user of this.#standbys) this.#stage.tell({ kind: "finding", finding: { ...finding, client: { side: "store", user } } });
   }
 
   /** Call this after the repair. It waits for the process to use the cluster again. */
@@ -117,12 +120,11 @@ export class ServiceCheck {
     const { observer } = this.#stage;
     const name = toProcessName(this.#instance);
     if (this.#hasGoneOn)
-      return { hadEffect: false, whyNot: `the requests of ${name} went on, so the fault missed its processes`, targets: [] };
+      return { hadEffect: false, whyNot: "", miss: `the requests of ${name} went on, so the fault missed its processes`, targets: [] };
     // A former holder may make all of its calls at once, before this method runs, and then wait as a standby.
     const healedMs = this.#endMs;
     const hasCalled = (): boolean => observer.lastRequestMsOf(this.#instance) >= (this.#verb === "slow" ? this.#effectMs : healedMs);
     const wasBusy = this.#uses.length > 0 || this.#leaseIds.size > 0;
-    observer.expectReturn(this.#uses, healedMs);
     // A watch outlasts a pause or a delay, so its client may have no reason to send anything.
     const hasKeptWatch = (): boolean =>
       ["pause", "slow"].includes(this.#verb) &&
@@ -136,7 +138,6 @@ export class ServiceCheck {
       hadEffect: wasBusy || hasReturned(),
       whyNot: `${name} did not use the cluster`,
       targets: [],
-      isInconclusive: !hasReturned(),
       standsFor: [...(this.#leaseLostMs === undefined ? [] : ["lease-loss"]), ...(this.#wasTakeoverJudged ? ["kill@holder"] : [])],
     };
   }
@@ -148,37 +149,55 @@ export class ServiceCheck {
 
   get #orphanedLocks(): readonly LockHolder[] {
     const holders = this.#stage.observer.holders(this.#stage.nowMs());
-    return this.#locks.filter(({ lock }) => !holders.some((other) => other.lock === lock && toInstance(other.user) !== this.#instance));
+    return this.#locks.filter(({ lock }) => !holders.some((other) => other.lock === lock && other.user !== this.#instance));
   }
 }
 
-/** A service's replicas are hit one at a time. The holder is hit once for each service, because another replica holds the lock afterwards. */
+/** A service's replicas are hit one at a time. The holders of all services are hit at once, and only once, because others hold the locks afterwards. */
 export function createServiceAttack(stage: Stage, verb: ServiceVerb, victim: string): Attack {
   const toKey = (process: ServiceProcess): string => (victim === HOLDER ? process.service : process.instance);
   const targets = new Targets(() => findProcesses(stage, victim), toKey);
-  let check: ServiceCheck | undefined;
+  let checks: readonly ServiceCheck[] = [];
+  const play = async ({ instance }: ServiceProcess, check: ServiceCheck, durationMs: number): Promise<void> => {
+    await stage.services.disturb(instance, verb, SLOW_SERVICE_MS);
+    check.begin();
+    await waitFor(stage, durationMs);
+    await check.outlastLeases();
+  };
   return {
     name: `${verb}@${victim}`,
     weight: 1,
     durationFactor: 4,
+    roundsMax: victim === HOLDER ? 1 : countReplicasMax(findProcesses(stage, victim)),
+    typicalMs: TYPICAL_MS,
     findTargets: () => targets.state,
-    countRounds: () => new Set(targets.unmet.map(toKey)).size,
+    undo: targets.undo,
     perform: async ({ aimAt, durationMs }) => {
-      const [process] = targets.take((candidates) => candidates.slice(0, 1));
-      check = process && new ServiceCheck(stage, process, verb);
-      if (process === undefined || check === undefined) return [];
-      aimAt([], [process.instance]);
+      const processes = targets.take((all) => all.filter((process) => all.find(({ service }) => service === process.service) === process));
+      const plays = processes.map((process) => [process, new ServiceCheck(stage, process, verb)] as const);
+      checks = plays.map(([, check]) => check);
+      aimAt(
+        [],
+        processes.map(({ instance }) => instance),
+      );
       try {
-        await stage.services.disturb(process.instance, verb, SLOW_SERVICE_MS);
-        check.begin();
-        await waitFor(stage, durationMs);
-        await check.outlastLeases();
-        check.end();
+        await Promise.all(plays.map(([process, check]) => play(process, check, durationMs)));
+        for (const check of checks) check.end();
       } finally {
-        await stage.services.restore(process.instance, verb);
+        await Promise.all(processes.map(({ instance }) => stage.services.restore(instance, verb)));
       }
       return [];
     },
-    conclude: async () => (await check?.conclude()) ?? { hadEffect: false, whyNot: "no process held a lock", targets: [] },
+    conclude: async () => {
+      const outcomes = await Promise.all(checks.map((check) => check.conclude()));
+      const misses = [...outcomes.map(({ miss }) => miss), ...(victim === HOLDER ? checks.map(({ missedLock }) => missedLock) : [])];
+      return {
+        hadEffect: outcomes.some(({ hadEffect }) => hadEffect),
+        whyNot: outcomes[0]?.whyNot ?? "no process held a lock",
+        miss: misses.find((miss) => miss !== undefined),
+        targets: [],
+        standsFor: outcomes.flatMap(({ standsFor = [] }) => standsFor),
+      };
+    },
   };
 }

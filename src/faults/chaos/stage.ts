@@ -1,4 +1,4 @@
-import type { ClientObserver } from "../findings/index.ts";
+import type { ClientObserver, RunEvent } from "../findings/index.ts";
 import type { ClientFault, ServiceVerb } from "../table/index.ts";
 
 /** One process of the application, with an identity of its own. */
@@ -18,6 +18,9 @@ export interface Services {
 /** Gives the long faults access to the clients under test. */
 export interface Stage {
   readonly observer: ClientObserver;
+  /** Adds an event to the evidence. */
+  tell(event: RunEvent): void;
+  readonly masterCount: number;
   nowMs(): number;
   /** Returns whether the command under test has exited. */
   isOver(): boolean;
@@ -37,6 +40,15 @@ export interface Stage {
   endFault(id: string): Promise<void>;
 }
 
+/** Returns the number of replicas of the largest service. */
+export const countReplicasMax = (processes: readonly ServiceProcess[]): number =>
+  Math.max(
+    1,
+    ...Map.groupBy(processes, ({ service }) => service)
+      .values()
+      .map(({ length }) => length),
+  );
+
 export const waitFor = (stage: Stage, ms: number): Promise<void> => stage.waitUntil(() => false, ms);
 
 /** Remembers which targets an attack has met, so that it aims at the others first. */
@@ -44,6 +56,7 @@ export class Targets<T> {
   readonly #list: () => readonly T[];
   readonly #toKey: (target: T) => string;
   readonly #met = new Set<string>();
+  #lastMet: readonly string[] = [];
 
   constructor(list: () => readonly T[], toKey: (target: T) => string) {
     this.#list = list;
@@ -57,9 +70,14 @@ export class Targets<T> {
   /** Lets `choose` select from the new targets, or from all if none is new, and marks the selection as met. */
   take(choose: (candidates: readonly T[]) => readonly T[] = (all) => all): readonly T[] {
     const chosen = choose(this.state === "new" ? this.unmet : this.#list());
-    for (const target of chosen) this.#met.add(this.#toKey(target));
+    this.#lastMet = chosen.map(this.#toKey).filter((key) => !this.#met.has(key));
+    for (const key of this.#lastMet) this.#met.add(key);
     return chosen;
   }
+  /** The last play proved nothing, so its targets are new again. */
+  readonly undo = (): void => {
+    for (const key of this.#lastMet) this.#met.delete(key);
+  };
   get unmet(): readonly T[] {
     return this.#list().filter((target) => !this.#met.has(this.#toKey(target)));
   }

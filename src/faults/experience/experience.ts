@@ -1,4 +1,4 @@
-import { type Call, type ConnectionEvent, type Party, toCallerKey, toPartyKey, waitOf } from "../calls/index.ts";
+import { type Call, type ConnectionEvent, type Party, toPartyKey, waitOf } from "../calls/index.ts";
 import { Marks, SLOW_CALL_MS } from "./marks.ts";
 import { lengthOf, type Outage } from "./outages.ts";
 
@@ -59,7 +59,6 @@ export class Experience {
   readonly #unserved = new Map<string, Set<Tally>>();
   readonly #connections = new Map<string, Connections & Party>();
   callCount = 0;
-  lastAnsweredMs = 0;
 
   /** The caller appends each fault as it begins. */
   constructor(faults: readonly FaultWindow[]) {
@@ -74,7 +73,6 @@ export class Experience {
   addCall(call: Call): void {
     this.callCount++;
     this.marks.add(call);
-    if (call.outcome === "answered") this.lastAnsweredMs = Math.max(this.lastAnsweredMs, call.endMs);
     const waitMs = waitOf(call);
     // A client may stop waiting for a lock whenever it likes, and the run's end cuts short whatever has just begun.
     const isDisturbed = call.outcome === "failed" || waitMs >= SLOW_CALL_MS;
@@ -82,10 +80,10 @@ export class Experience {
       tally.calls++;
       if (call.outcome === "failed" || call.outcome === "cancelled") tally[call.outcome]++;
       if (call.expects !== "nothing" && (tally.longestWait === undefined || waitMs > waitOf(tally.longestWait))) tally.longestWait = call;
-      if (isDisturbed) this.#disturb(tally, toCallerKey(call));
+      if (isDisturbed) this.#disturb(tally, toPartyKey(call));
     }
     if (call.outcome !== "answered" || this.#unserved.size === 0) return;
-    const key = toCallerKey(call);
+    const key = toPartyKey(call);
     for (const tally of this.#unserved.get(key) ?? []) tally.servedAtMs.set(key, call.endMs);
     this.#unserved.delete(key);
   }
@@ -98,7 +96,7 @@ export class Experience {
   /** Adds the longest wait for an event during these faults. It is not counted as a call. */
   addLateEvent(faults: readonly FaultWindow[], wait: Call): void {
     this.marks.add(wait);
-    const key = toCallerKey(wait);
+    const key = toPartyKey(wait);
     for (const tally of faults.map((fault) => this.#tallyOf(fault))) {
       if (tally.longestWait === undefined || waitOf(wait) > waitOf(tally.longestWait)) tally.longestWait = wait;
       tally.servedAtMs.set(key, Math.max(tally.servedAtMs.get(key) ?? 0, wait.endMs));
@@ -113,7 +111,7 @@ export class Experience {
     if (kind === "opened") this.#endDisconnection(connections, atMs);
     if (kind !== "lost" || connections.open > 0) return;
     connections.lostAtMs = atMs;
-    if (event.agent !== "") for (const tally of this.#talliesDuring(atMs, atMs)) this.#disturb(tally, toCallerKey(event));
+    if (event.agent !== "") for (const tally of this.#talliesDuring(atMs, atMs)) this.#disturb(tally, toPartyKey(event));
   }
 
   /** Call this once, with the time at which the command ended. */

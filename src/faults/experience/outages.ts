@@ -1,11 +1,11 @@
-import { type Call, CONNECTING, toCallerKey, toPartyKey, waitOf } from "../calls/index.ts";
+import { type Call, CONNECTING, toPartyKey, waitOf } from "../calls/index.ts";
 
 // Finds the outages of clients. An outage is the time for which one call waited, or for which every call of one method below one key prefix
 // failed. Calls of other methods or prefixes do not end it, so heartbeats cannot hide it.
 
 /** Failures belong to one outage if the pause between them is at most this, or as long as the outage so far, as with a doubling backoff. */
 const PAUSE_MS_MIN = 5_000;
-/** Rare failures may be chance. They are not if their master stays faulty and no other serves the client, so the pause may then be this long. */
+/** Rare failures may be chance. They are not if their master stays faulty, so the pause may then be this long. */
 const FAULTY_PAUSE_MS_MIN = 30_000;
 /** A call that begins this soon after a failure is its retry, and prolongs the outage until it succeeds. */
 const RETRY_MS = 1_000;
@@ -46,13 +46,9 @@ function listGroups({ side, key }: Call): readonly string[] {
   return [key, ...prefixes.reverse(), ""];
 }
 
-/** A handshake or a login only prepares other calls, so any answer ends its outage. A handshake does not show its User-Agent. */
-const toGroupKey = (call: Call, keys: string): string =>
-  call.method === CONNECTING
-    ? toPartyKey(call)
-    : call.method === "Authenticate"
-      ? toCallerKey(call)
-      : `${toCallerKey(call)}\n${call.method}\n${keys}`;
+const toGroupKey = (call: Call, keys: string, method = call.method): string => `${toPartyKey(call)}\n${method}\n${keys}`;
+/** A handshake or a login only prepares other calls, so any answer ends its outage. */
+const PREPARATIONS = [CONNECTING, "Authenticate"];
 
 export class Outages {
   readonly #onOutage: (outage: Outage) => void;
@@ -99,14 +95,14 @@ export class Outages {
     const hasQueued = call.expects === "nothing" && (call.outcome === "cancelled" || call.endMs - call.startMs > RETRY_MS);
     if (call.outcome !== "answered" && !hasQueued) return this.#addFailure(call);
     this.#onOutage(toWait(call));
-    if (call.outcome === "answered") this.#lastServed.set(toCallerKey(call), call);
+    if (call.outcome === "answered") this.#lastServed.set(toPartyKey(call), call);
     if (this.#open.size === 0) return;
     for (const keys of listGroups(call)) this.#close(toGroupKey(call, keys), call);
-    for (const key of [toPartyKey(call), toCallerKey(call)]) this.#close(key);
+    for (const method of PREPARATIONS) this.#close(toGroupKey(call, "", method));
     if (call.method !== "Range") return;
     // A client whose watch is refused, and that reads those keys instead, learns of their changes all the same.
     for (const [key, { call: failed }] of this.#open)
-      if (failed.method === "Watch" && failed.key.startsWith(call.key) && toCallerKey(failed) === toCallerKey(call)) this.#close(key);
+      if (failed.method === "Watch" && failed.key.startsWith(call.key) && toPartyKey(failed) === toPartyKey(call)) this.#close(key);
   }
 
   #addFailure(call: Call): void {
@@ -128,14 +124,14 @@ export class Outages {
   }
 
   #wasServedElsewhere(call: Call, sinceMs: number): boolean {
-    const served = this.#lastServed.get(toCallerKey(call));
+    const served = this.#lastServed.get(toPartyKey(call));
     return served !== undefined && served.master !== call.master && served.startMs > sinceMs;
   }
 
   #hasLapsed(outage: Outage, nowMs: number): boolean {
-    const { call, startMs, endMs } = outage;
+    const { call, endMs } = outage;
     if (nowMs - endMs <= Math.max(PAUSE_MS_MIN, lengthOf(outage))) return false;
-    return nowMs - endMs > FAULTY_PAUSE_MS_MIN || !this.#isFaulty(call.master, endMs, nowMs) || this.#wasServedElsewhere(call, startMs);
+    return nowMs - endMs > FAULTY_PAUSE_MS_MIN || !this.#isFaulty(call.master, endMs, nowMs);
   }
 
   #close(key: string, success?: Call): void {

@@ -1,4 +1,4 @@
-import { type Entry, type EntryOf, toWatchKey } from "./entries.ts";
+import { type Entry, type EntryOf, toScopeKey, toWatchKey } from "./entries.ts";
 import { type ClientId, toClientId, toClientKey } from "./finding.ts";
 import { ACTIVE_MS, REGULAR_SECONDS_MIN, SPREAD_CALLS, SPREAD_SWITCHES } from "./limits.ts";
 
@@ -32,7 +32,7 @@ export class ClientActivity {
     if (entry.kind === "call" || entry.kind === "watch opened") this.#lastRequestMsByMaster.set(entry.master, entry.atMs);
     if (entry.kind === "watch opened") {
       this.#watches.set(toWatchKey(entry), entry);
-      this.#addMaster(toUseKey({ client: entry, kind: "watch" }), entry.master);
+      for (const key of [toUseKey({ client: entry, kind: "watch" }), toScopeKey(entry)]) this.#addMaster(key, entry.master);
     }
     if (entry.kind === "watch ended") this.#watches.delete(toWatchKey(entry));
     if (entry.kind === "stored") this.#lastWrites.set(toClientKey(entry), entry);
@@ -74,7 +74,7 @@ export class ClientActivity {
     return (this.#calls.get(toUseKey(use))?.last.atMs ?? 0) > sinceMs;
   }
   hasUsedOneMaster(use: Use): boolean {
-    return this.#mastersByUse.get(toUseKey(use))?.size === 1;
+    return this.#mastersByUse.get(use.kind === "watch" ? toScopeKey(use.opening) : toUseKey(use))?.size === 1;
   }
   /** Returns whether the calls alternate between masters. Either the client takes turns, or it consists of several processes. */
   isSpread(use: Use): boolean {

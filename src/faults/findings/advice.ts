@@ -1,5 +1,5 @@
 import type { Finding } from "./finding.ts";
-import { rowOf, type Setting } from "./kinds.ts";
+import { nameOf, rowOf, type Setting } from "./kinds.ts";
 
 type Words = Readonly<Record<Setting, string>>;
 
@@ -13,8 +13,8 @@ const LIBRARIES: readonly (readonly [agent: string, library: string, words: Word
   ["", "gRPC", C_CORE],
 ];
 
-export function adviceFor({ kind, client }: Pick<Finding, "kind" | "client">): string {
-  const { advice, settings = [] } = rowOf(kind);
+export function adviceFor({ client, ...finding }: Pick<Finding, "kind" | "cause" | "client">): string {
+  const { advice, settings = [] } = rowOf(nameOf(finding));
   const text = typeof advice === "string" ? advice : advice[client?.side ?? "store"];
   const agent = client?.side === "store" ? (client.agent ?? "") : "";
   const [, library, words] = (/grpc|tonic/.test(agent) && LIBRARIES.find(([word]) => agent.includes(word))) || [];

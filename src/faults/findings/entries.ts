@@ -6,6 +6,18 @@ import { type Occurrence, toClientKey } from "./finding.ts";
 export type Entry = (ClientEvent | ClientNote) & { readonly source: string; readonly master: string };
 export type EntryOf<Kind extends Entry["kind"]> = Extract<Entry, { readonly kind: Kind }>;
 
+/** The later times of a fault are Infinity until it has reached that stage. */
+export interface FaultTimes {
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly healedMs: number;
+  /** The fault is aimed at these instances. */
+  readonly services?: readonly string[] | undefined;
+}
+
+/** Returns when the instance first exited at or after that time, or Infinity. */
+export type FindExit = (instance: string, sinceMs: number) => number;
+
 export type Report = (occurrence: Occurrence) => void;
 
 /** A watch's ID is unique only within its journal. */

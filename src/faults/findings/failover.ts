@@ -1,8 +1,8 @@
-import { formatShortDuration, isReplicaUser } from "../table/index.ts";
+import { formatShortDuration } from "../table/index.ts";
 import { type ClientActivity, toUseKey, toUseKind, type Use } from "./activity.ts";
 import { type Entry, type EntryOf, toScopeKey, toWatchKey } from "./entries.ts";
-import { formatClient, type Gap, type Occurrence } from "./finding.ts";
-import type { FindingKind } from "./kinds.ts";
+import type { Occurrence } from "./finding.ts";
+import type { OutageCause } from "./kinds.ts";
 import { FAILOVER_PROOF_MS } from "./limits.ts";
 import type { MasterState } from "./outages.ts";
 
@@ -25,23 +25,14 @@ interface Observation {
 
 export interface FailoverOptions {
   readonly state: MasterState;
-  /** The uses of the faulty master when the fault begins. */
+  readonly masters: readonly string[];
+  /** The uses of the faulty masters when the fault begins. */
   readonly uses: readonly Use[];
   readonly startMs: number;
   readonly activity: ClientActivity;
 }
 
-type Diagnosis = readonly [kind: FindingKind, isProven: boolean];
-
-/** `isJudged` says whether the evidence shows how the use coped. `finding` is set if it did not move, and `gap` says what stays unknown. */
-export interface UseVerdict {
-  readonly use: Use;
-  readonly isJudged: boolean;
-  readonly finding?: Occurrence;
-  readonly gap?: Gap;
-}
-
-const KEEP_BUSY = "keep the client busy until the fault is over";
+type Diagnosis = readonly [cause: OutageCause, level: Occurrence["level"]];
 
 /** Follows the clients of one master through one fault and its aftermath. */
 export class FailoverCheck {
@@ -66,6 +57,9 @@ export class FailoverCheck {
   get idleUses(): readonly Use[] {
     return this.#unanswered.filter(({ use, comeback, hasCalled }) => use.kind !== "watch" && !comeback && !hasCalled).map(({ use }) => use);
   }
+  get hasAllMoved(): boolean {
+    return this.#unanswered.length === 0;
+  }
   get hasAllEvidence(): boolean {
     return this.#unanswered.every((observation) => observation.comeback !== undefined || this.#hasKeptWatch(observation));
   }
@@ -82,21 +76,14 @@ export class FailoverCheck {
     if (entry.kind === "watch ended" || entry.kind === "sent") this.#addWatchEvent(entry);
   }
 
-  /** If the command ended before the fault's limit, nothing is proven. */
-  conclude({ isCutShort }: { readonly isCutShort: boolean }): readonly UseVerdict[] {
-    return this.#all.map((observation): UseVerdict => {
-      const { use, answer, hasCalled } = observation;
-      if (answer !== undefined) return { use, isJudged: true, ...this.#findHiddenProcess(observation) };
-      const [kind, isProven] = (isCutShort ? undefined : this.#diagnose(observation)) ?? [];
+  /** Lists the uses that did not move. */
+  conclude(): readonly (Occurrence & { readonly use: Use })[] {
+    return this.#unanswered.flatMap((observation) => {
+      const { use } = observation;
+      const [cause, level] = this.#diagnose(observation) ?? [];
       const subject = use.kind === "watch" ? `watch of ${use.opening.resource}` : use.kind;
-      const wasIdle = kind === undefined && use.kind !== "watch" && !hasCalled;
-      const conduct = wasIdle ? `was not seen to send ${subject}` : `did not move its ${subject} to another master`;
-      const text = `${conduct} while ${this.#describeFault(use)}`;
-      const gap = { text: `${formatClient(use.client)} ${text}`, fix: KEEP_BUSY };
-      if (kind === undefined) return { use, isJudged: false, gap };
-      const finding = { kind, client: use.client, level: isProven ? "failure" : "warning", text, atMs: this.#options.startMs } as const;
-      // The relay cannot see refused connections, so it is unknown whether a silent client needed a master that was down.
-      return { use, finding, isJudged: isProven || this.#options.state !== "down" };
+      const text = `did not move its ${subject} to another master while ${this.#describeFault(use)}`;
+      return level === undefined ? [] : { kind: "outage", cause, level, client: use.client, text, atMs: this.#options.startMs, use };
     });
   }
 
@@ -109,13 +96,6 @@ export class FailoverCheck {
 
   #describeFault({ master }: Use): string {
     return `${master} was ${this.#options.state} for ${formatShortDuration(this.#end.atMs - this.#options.startMs)}`;
-  }
-
-  /** A process that waits for a master that is down makes no call, so the others' calls could hide it. */
-  #findHiddenProcess({ use, isSpread }: Observation): Pick<UseVerdict, "gap"> {
-    if (!isSpread || this.#options.state !== "down" || isReplicaUser(use.client.user)) return {};
-    const text = `${formatClient(use.client)} calls several masters, and may be several processes of which one waited for a master that was down`;
-    return { gap: { text, fix: "start one process in the command, and set their number with --replicas" } };
   }
 
   #addCall(call: EntryOf<"call">): void {
@@ -131,7 +111,7 @@ export class FailoverCheck {
     if (observation === undefined) return;
     const isServed = request.kind === "watch opened" || (!request.isError && request.atMs >= this.#options.startMs + FAILOVER_PROOF_MS);
     if (request.atMs >= this.#end.atMs) observation.comeback = request;
-    else if (isServed && request.master !== observation.use.master) observation.answer = "moved";
+    else if (isServed && !this.#options.masters.includes(request.master)) observation.answer = "moved";
   }
 
   #addWatchEvent(entry: EntryOf<"watch ended" | "sent">): void {
@@ -158,11 +138,13 @@ export class FailoverCheck {
   #diagnose(observation: Observation): Diagnosis | undefined {
     const { state, activity } = this.#options;
     const { use, comeback, hadOverdueEvents = false } = observation;
-    if (this.#hasKeptWatch(observation)) return [state === "paused" ? "no pings" : "no leader required", hadOverdueEvents];
+    if (this.#hasKeptWatch(observation))
+      return [state === "paused" ? "no pings" : "no leader required", hadOverdueEvents ? "failure" : "warning"];
     if (comeback?.master !== use.master) return undefined;
     // A watch that starts at the present may be a new one, whose client had finished with the old one while the master was down.
     const isResumption = comeback.kind === "watch opened" && comeback.after !== undefined && comeback.after < this.#end.revision;
-    if (state === "down" && activity.hasUsedOneMaster(use)) return ["one endpoint", isResumption];
-    return ["no failover", false];
+    if (state !== "down" || !activity.hasUsedOneMaster(use)) return ["no failover", "observation"];
+    // The relay cannot see refused connections, so it is unknown whether a silent client needed a master that was down.
+    return ["one endpoint", isResumption ? "failure" : use.kind === "watch" || use.isRegular ? "not judged" : "observation"];
   }
 }

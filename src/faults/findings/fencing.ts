@@ -1,8 +1,10 @@
 import { FencingJudge } from "../conduct/index.ts";
-import type { Entry, EntryOf, Report } from "./entries.ts";
+import { LEASES } from "../table/index.ts";
+import type { Entry, EntryOf, FindExit, Report } from "./entries.ts";
 import { toClientId, toClientKey } from "./finding.ts";
 import type { HeldLease } from "./leases.ts";
 import { LEASE_GRACE_MS, PROTECTED_KEYS_MAX } from "./limits.ts";
+import { toLockLoss } from "./takeovers.ts";
 
 // This check reports expired locks to `FencingJudge`. In the store, a lock is a key that a transaction with a comparison
 // attached to a lease. In the API, it is a Lease with a holder. Masters cannot know what a lock protects, so this is only a warning.
@@ -15,8 +17,29 @@ export class FencingCheck {
   readonly #report: Report;
   readonly #holders = new Map<string, Holder>();
 
-  constructor(report: Report) {
+  /** Maps the name of each Kubernetes Lease that has a holder to its last write. */
+  readonly #heldLeases = new Map<string, EntryOf<"stored">>();
+  readonly #findExit: FindExit;
+
+  constructor(report: Report, findExit: FindExit) {
     this.#report = report;
+    this.#findExit = findExit;
+  }
+
+  finish(endMs: number): void {
+    for (const held of this.#heldLeases.values()) if (hasRunOut(held, endMs)) this.#addLoss(held, endMs);
+  }
+
+  #addLoss(held: EntryOf<"stored">, noticedMs: number): void {
+    const atMs = Math.min(noticedMs, held.atMs + (held.leaseSeconds ?? 0) * 1_000);
+    if (this.#findExit(held.user, held.atMs) > atMs) this.#report(toLockLoss(held, `the Lease ${held.name}`, atMs));
+  }
+
+  #addLeaseWrite(write: EntryOf<"stored">): void {
+    const held = this.#heldLeases.get(write.name);
+    if (held !== undefined && (held.user !== write.user || hasRunOut(held, write.atMs))) this.#addLoss(held, write.atMs);
+    if (write.leaseSeconds) this.#heldLeases.set(write.name, write);
+    else this.#heldLeases.delete(write.name);
   }
 
   /** Lists the Kubernetes Leases that have not run out. */
@@ -38,6 +61,7 @@ export class FencingCheck {
     if (entry.kind !== "stored" && entry.kind !== "lease revocation") return;
     const holder: Holder = this.#holders.get(toClientKey(entry)) ?? new FencingJudge();
     this.#holders.set(toClientKey(entry), holder);
+    if (entry.kind === "stored" && entry.resource === LEASES) this.#addLeaseWrite(entry);
     if (entry.kind === "stored") return this.#addWrite(holder, entry);
     for (const [path, lock] of holder.locks) if (lock.lease === entry.lease) holder.locks.delete(path);
   }

@@ -1,12 +1,12 @@
 export { toUseKey, type Use } from "./activity.ts";
 export { adviceFor } from "./advice.ts";
 export type { FailoverCheck } from "./failover.ts";
-export { type ClientId, type Finding, formatClient, type Gap, toClientKey } from "./finding.ts";
-export { FINDING_KINDS, type FindingKind, KIND_OF_RULE, rowOf, toKindFlag } from "./kinds.ts";
-export type { StoreState } from "./leases.ts";
+export { type ClientId, type Finding, formatClient, formatService, type Gap, LEVELS, type Occurrence, toClientKey } from "./finding.ts";
+export { FINDING_NAMES, type FindingName, KIND_OF_RULE, nameOf, rowOf, toKindFlag } from "./kinds.ts";
+export type { FindFaults, StoreState } from "./leases.ts";
 export { RETURN_MS, WAKE_MS } from "./limits.ts";
-export { ClientObserver, toFaultId } from "./observer.ts";
+export { ClientObserver, type RunEvent, toFaultId } from "./observer.ts";
 export { type FaultPeriod, judgeAgainstLimit, type MasterState } from "./outages.ts";
 export type { LockHolder } from "./takeovers.ts";
-export type { ClientOutage, WaitCheck } from "./waits.ts";
-export { formatWatch, type SimilarResumptions, toWatchFinding, toWatchGap } from "./watches.ts";
+export { type ClientOutage, toCaller } from "./waits.ts";
+export { AMBIGUITY, type SimilarResumptions, toWatchFinding, toWatchGap } from "./watches.ts";

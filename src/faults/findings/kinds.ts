@@ -12,6 +12,14 @@ interface Row {
   readonly settings?: readonly Setting[];
   /** The kind was looked for only if one of these faults, or a resumed watch, was judged. By default, any fault will do. */
   readonly needs?: readonly string[] | "a resumed watch";
+  /** `--always` answers this kind too, and not only `--check`. */
+  readonly concernsLocks?: true;
+  /** A test suite closes and opens watches on purpose, so this kind is only shown for it. */
+  readonly concernsWatches?: true;
+  /** If the user has named this fault by itself, its typical finding needs an answer even as an observation. */
+  readonly typicalOf?: string;
+  /** This broader name selects the kind too. */
+  readonly partOf?: "lease expired";
   /** No flag can let such a finding pass. */
   readonly alwaysFails?: true;
 }
@@ -21,8 +29,8 @@ export type KindRow = Row & { readonly question: "served" | "data" | "checks" };
 const RESUME = "resume after the last event received; after a compaction or a 410, read again and watch from that read's revision";
 const FAILOVERS = ["long-kill", "long-pause", "long-cut"];
 
-/** Was the client served? Most kinds name the cause of an outage. */
-const SERVED = {
+/** The cause of an outage carries the advice, and is the name by which flags select it. */
+const CAUSES = {
   "one endpoint": {
     advice: { store: "list all endpoints", api: "use the address in KUBECONFIG, which leads to any master" },
     needs: ["long-kill"],
@@ -51,6 +59,11 @@ const SERVED = {
     needs: ["long-pause", "long-cut"],
   },
   "no failover": { advice: "move to the next endpoint after an error or a timeout", needs: FAILOVERS },
+} as const satisfies Record<string, Row>;
+
+/** Was the client served? */
+const SERVED = {
+  "error exit": { advice: "look up the reason in its log; a server may exit on purpose, as when it loses its Lease" },
   "gave up": { advice: "keep retrying, with a capped backoff", needs: [...FAILOVERS, "majority-down", "all-down", "overload"] },
   "no takeover": { advice: "let each standby wait for the lock, and ask for it again after an error", needs: ["kill@holder"] },
   outage: { advice: "look up the errors of these calls in the client's log, and repeat a failed call at another endpoint" },
@@ -58,7 +71,8 @@ const SERVED = {
 
 /** Was its data right? */
 const DATA = {
-  skipped: { advice: RESUME, needs: "a resumed watch" },
+  skipped: { advice: RESUME, needs: "a resumed watch", concernsWatches: true },
+  "unclear watch": { advice: "give each watcher keys or a service of its own, and read all of its keys again", concernsWatches: true },
   repeated: {
     advice: {
       store: "unless a repetition is harmless, resume at the last event's revision plus one",
@@ -69,8 +83,13 @@ const DATA = {
   deaf: {
     advice: "reopen a watch whenever it ends, and read again first if it ended with a compaction or a 410",
     needs: "a resumed watch",
+    concernsWatches: true,
   },
-  "ignored compaction": { advice: "read again after a compaction or a 410, and watch from that read's revision", needs: ["compaction"] },
+  "ignored compaction": {
+    advice: "read again after a compaction or a 410, and watch from that read's revision",
+    needs: ["compaction"],
+    concernsWatches: true,
+  },
   "stale reads": { advice: "use linearizable reads if the result must be current", needs: ["cut", "cut-leader", "long-cut"] },
   "deleted unseen": { advice: "delete with the object's UID as a precondition" },
   "overwrote unseen": { advice: "update with the resourceVersion that was read" },
@@ -80,6 +99,7 @@ const DATA = {
       api: "unless a repetition is harmless, use a fixed name or a resourceVersion",
     },
     needs: ["lost-response"],
+    typicalOf: "lost-response",
   },
   "no backoff": { advice: "wait between retries, with exponential backoff", needs: ["overload", "majority-down"] },
   "unfenced write": {
@@ -92,13 +112,14 @@ const DATA = {
   "two holders": {
     advice: "stop the work as soon as the lease cannot be renewed, or fence it with the lock's revision",
     needs: ["lease-loss"],
+    concernsLocks: true,
   },
   "lock not released": {
     advice: "the cluster cannot see whether its work went on; check that with --always or --check",
     needs: ["lease-loss"],
   },
-  "keep-alive not reopened": { advice: "reopen the keep-alive stream whenever it ends" },
-  "lease expired": { advice: "move to the next endpoint when a renewal gets no response, or use a longer TTL" },
+  "keep-alive not reopened": { advice: "reopen the keep-alive stream whenever it ends", partOf: "lease expired" },
+  "lease expired": { advice: "take a new lease when one has expired, and move to the next endpoint when a renewal gets no response" },
   "lost write": { advice: "unless the command has changed the masters' files, report this as a bug of Trimast", alwaysFails: true },
 } as const satisfies Record<string, Row>;
 
@@ -108,23 +129,28 @@ const CHECKS = { check: { advice: "see the check's output for what went wrong", 
   Row
 >;
 
-const KINDS = { ...SERVED, ...DATA, ...CHECKS };
+const ROWS = { ...CAUSES, ...SERVED, ...DATA, ...CHECKS };
 
-export type FindingKind = keyof typeof KINDS;
-export const rowOf = (kind: FindingKind): KindRow => ({
-  ...KINDS[kind],
-  question: kind in SERVED ? "served" : kind in DATA ? "data" : "checks",
+export type OutageCause = keyof typeof CAUSES;
+export type FindingName = keyof typeof ROWS;
+export type FindingKind = Exclude<FindingName, OutageCause>;
+export const FINDING_NAMES = Object.keys(ROWS) as readonly FindingName[];
+
+export const nameOf = ({ kind, cause }: { readonly kind: FindingKind; readonly cause?: OutageCause | undefined }): FindingName =>
+  cause ?? kind;
+export const rowOf = (name: FindingName): KindRow => ({
+  ...ROWS[name],
+  question: name in DATA ? "data" : name in CHECKS ? "checks" : "served",
 });
-export const FINDING_KINDS = Object.keys(KINDS) as readonly FindingKind[];
-/** Flags and reports write a kind with hyphens. */
-export const toKindFlag = (kind: FindingKind): string => kind.replaceAll(" ", "-");
+/** Flags and reports write a name with hyphens. */
+export const toKindFlag = (name: FindingName): string => name.replaceAll(" ", "-");
 
-/** A broken rule of conduct is the proof of one of these mistakes. A client may receive events twice on purpose, so that stays a warning. */
-export const KIND_OF_RULE: Readonly<Record<MisconductRule, readonly [FindingKind, "failure" | "warning"]>> = {
+/** A broken rule of conduct is the proof of one of these mistakes. A client may receive events twice on purpose, so that is only observed. */
+export const KIND_OF_RULE: Readonly<Record<MisconductRule, readonly [FindingKind, "failure" | "observation"]>> = {
   "deleted unseen": ["deleted unseen", "failure"],
   "overwrote unseen": ["overwrote unseen", "failure"],
   "wrote without its Lease": ["unfenced write", "failure"],
-  "resumed too early": ["repeated", "warning"],
+  "resumed too early": ["repeated", "observation"],
   "resumed too late": ["skipped", "failure"],
   "retried without waiting": ["no backoff", "failure"],
 };

@@ -1,7 +1,6 @@
-import { toInstance } from "../table/index.ts";
-import type { Entry, EntryOf, Report } from "./entries.ts";
-import { type ClientId, toClientId, toClientKey } from "./finding.ts";
-import { RETURN_MS } from "./limits.ts";
+import type { Entry, EntryOf, FindExit } from "./entries.ts";
+import { type ClientId, type Occurrence, toClientId, toClientKey } from "./finding.ts";
+import { LEASE_GRACE_MS, RETURN_MS } from "./limits.ts";
 
 // Follows the etcd leases that clients renew. The journals do not show when a lease expires, so the caller polls the store for that.
 
@@ -12,11 +11,9 @@ export interface StoreState {
 
 export interface LeaseFault {
   readonly name: string;
-  /** The fault leaves the client no way to renew its lease, so that it may rightly give the lease up. */
+  /** The fault leaves the client no way to renew its lease. */
   readonly preventsRenewal: boolean;
-  /** These masters keep their connections, but cannot renew a lease. */
-  readonly stalledMasters: readonly string[];
-  /** The fault was aimed at these instances, which are not blamed for what it cost them. */
+  /** The fault was aimed at these instances. */
   readonly services?: readonly string[] | undefined;
 }
 
@@ -28,48 +25,45 @@ export interface HeldLease {
 
 interface Lease extends HeldLease {
   readonly grantedMs: number;
+  /** This is the directory of the first key that was attached to it. */
+  directory?: string;
   renewal?: EntryOf<"lease renewal">;
-  /** Says how the stream of the last renewal ended. */
-  streamEnd?: { readonly atMs: number; readonly isByClient: boolean } | undefined;
+  /** The master ended the stream of the last renewal. */
+  hasLostStream?: boolean;
   /** The time of the poll that first missed the lease. */
   goneMs?: number;
-  /** The time of the last renewal that came before that poll. */
-  lastChanceMs?: number;
 }
 
-type FindFaults = (fromMs: number, toMs: number) => readonly LeaseFault[];
-
-/** Returns whether the client chose to stop renewing. If its master was stalled, it may have closed the stream after a timeout. */
-function wasLetGo({ renewal, streamEnd, goneMs = Number.POSITIVE_INFINITY }: Lease, findFaults: FindFaults): boolean {
-  if (renewal === undefined || !streamEnd?.isByClient || renewal.atMs >= goneMs) return false;
-  return !findFaults(streamEnd.atMs, streamEnd.atMs).some(({ stalledMasters }) => stalledMasters.includes(renewal.master));
-}
+export type FindFaults = (fromMs: number, toMs: number) => readonly LeaseFault[];
 
 export class LeaseCheck {
   readonly #leases = new Map<string, Lease>();
+  /** For each client and directory, this is the time at which the newest lease with a key there was granted. */
   readonly #lastGrantMs = new Map<string, number>();
-  readonly #lastWriteMs = new Map<string, number>();
 
-  get hasLiveLeases(): boolean {
-    return [...this.#leases.values()].some(({ goneMs }) => goneMs === undefined);
-  }
-  /** Lists the leases that were renewed, and that have neither expired nor been revoked. */
-  get held(): readonly HeldLease[] {
-    return [...this.#leases.values()].filter(({ renewal, goneMs }) => renewal !== undefined && goneMs === undefined);
+  /** Lists the leases that have neither expired nor been revoked, and that were renewed or hold a lock. */
+  listHeld(lockLeases: ReadonlySet<string | undefined> = new Set()): readonly HeldLease[] {
+    return [...this.#leases.values()].filter(({ id, renewal, goneMs }) => (renewal || lockLeases.has(id)) && goneMs === undefined);
   }
 
   add(entry: Entry): void {
     const { atMs } = entry;
-    if (entry.kind === "stored") this.#lastWriteMs.set(toClientKey(entry), atMs);
-    if (entry.kind === "lease revocation") this.#leases.delete(entry.lease);
-    if (entry.kind === "lease granted") {
+    if (entry.kind === "lease granted")
       this.#leases.set(entry.lease, { id: entry.lease, client: toClientId(entry), ttlSeconds: entry.ttlSeconds ?? 0, grantedMs: atMs });
-      this.#lastGrantMs.set(toClientKey(entry), atMs);
-    }
-    if (entry.kind === "lease renewal" || entry.kind === "keep-alive ended") this.#addStreamEvent(entry);
+    const lease = "lease" in entry ? this.#leases.get(entry.lease ?? "") : undefined;
+    if (lease === undefined) return;
+    // A poll can miss a revoked lease before the journal is read, but a later revocation only finds it expired.
+    if (entry.kind === "lease revocation" && atMs <= (lease.goneMs ?? atMs) + LEASE_GRACE_MS) this.#leases.delete(lease.id);
+    if (entry.kind === "lease renewal" && lease.goneMs === undefined) Object.assign(lease, { renewal: entry, hasLostStream: false });
+    if (entry.kind === "keep-alive ended" && entry.source === lease.renewal?.source) lease.hasLostStream = !entry.isByClient;
+    if (entry.kind !== "stored") return;
+    const directory = `${toClientKey(entry)}\n${entry.resource.slice(0, entry.resource.lastIndexOf("/") + 1) || entry.resource}`;
+    lease.directory ??= directory;
+    this.#lastGrantMs.set(directory, Math.max(lease.grantedMs, this.#lastGrantMs.get(directory) ?? 0));
   }
-  endJournal(source: string, atMs: number): void {
-    for (const lease of this.#leases.values()) if (lease.renewal?.source === source) lease.streamEnd ??= { atMs, isByClient: false };
+  endJournal(source: string): void {
+    for (const lease of this.#leases.values())
+      if (lease.renewal?.source === source && lease.goneMs === undefined) lease.hasLostStream = true;
   }
 
   /** Returns the leases that have ended since the last call. `requestedMs` is the time at which the state was requested. */
@@ -81,46 +75,22 @@ export class LeaseCheck {
     for (const lease of ended) {
       lease.goneMs = requestedMs;
       if (lease.renewal === undefined) this.#leases.delete(lease.id);
-      else lease.lastChanceMs = lease.renewal.atMs;
     }
     return ended.map(({ id }) => id);
   }
 
-  conclude(endMs: number, findFaults: FindFaults, report: Report): void {
-    const abandoned = new Set([...this.#leases.values()].filter((lease) => wasLetGo(lease, findFaults)));
-    // A client that lets leases expire on purpose, as a test suite does, may also have done so just after its stream broke.
-    const abandoningClients = new Set([...abandoned].map(({ client }) => toClientKey(client)));
-    for (const lease of this.#leases.values()) {
-      const { id, client, renewal, streamEnd, goneMs, lastChanceMs = 0, ttlSeconds } = lease;
-      if (renewal === undefined || goneMs === undefined) continue;
-      const faults = findFaults(Math.min(lastChanceMs, goneMs - ttlSeconds * 1_000), goneMs);
-      const key = toClientKey(client);
-      const isReplaced = (this.#lastGrantMs.get(key) ?? 0) > renewal.atMs;
-      if (faults[0] === undefined || abandoned.has(lease) || faults.some(({ services }) => services?.includes(toInstance(client.user))))
-        continue;
-
-      const couldRenew = !faults.some(({ preventsRenewal }) => preventsRenewal);
+  /** Lists the leases that expired after a fault. A lease was replaced if a newer one has keys in the same place. */
+  list(findFaults: FindFaults, findExit: FindExit): readonly Occurrence[] {
+    return [...this.#leases.values()].flatMap(({ id, client, renewal, hasLostStream, directory, goneMs, grantedMs, ttlSeconds }) => {
+      if (renewal === undefined || goneMs === undefined || findExit(client.user, grantedMs) < goneMs + RETURN_MS) return [];
+      const faults = findFaults(Math.min(renewal.atMs, goneMs - ttlSeconds * 1_000), goneMs);
+      if (faults[0] === undefined) return [];
+      const couldRenew = !faults.some(({ preventsRenewal, services }) => preventsRenewal || services?.includes(client.user));
       const text = `lost its lease ${id} with a TTL of ${ttlSeconds} s after "${faults[0].name}"`;
-      if (streamEnd !== undefined && !isReplaced && renewal.atMs < goneMs && streamEnd.atMs < goneMs) {
-        const mayBeIntended = streamEnd.isByClient || abandoningClients.has(key);
-        const isProven = couldRenew && !mayBeIntended && (this.#lastWriteMs.get(key) ?? 0) > goneMs && endMs - streamEnd.atMs >= RETURN_MS;
-        report({
-          kind: "keep-alive not reopened",
-          level: isProven ? "failure" : "warning",
-          client,
-          atMs: goneMs,
-          text: isProven ? `${text}, and went on writing` : text,
-        });
-      } else if (couldRenew) report({ kind: "lease expired", level: "warning", client, text, atMs: goneMs });
-    }
-  }
-
-  #addStreamEvent(entry: EntryOf<"lease renewal" | "keep-alive ended">): void {
-    const lease = this.#leases.get(entry.lease);
-    if (lease === undefined) return;
-    if (entry.kind === "lease renewal") {
-      lease.renewal = entry;
-      lease.streamEnd = undefined;
-    } else if (entry.source === lease.renewal?.source) lease.streamEnd = entry;
+      if (directory === undefined || (this.#lastGrantMs.get(directory) ?? 0) > grantedMs)
+        return couldRenew ? { kind: "lease expired", level: "observation", client, text, atMs: goneMs } : [];
+      const kind = hasLostStream && couldRenew ? "keep-alive not reopened" : "lease expired";
+      return { kind, level: "not judged", client, text: `${text}, and took no new one`, atMs: goneMs };
+    });
   }
 }

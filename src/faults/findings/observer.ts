@@ -1,52 +1,66 @@
-import { type FaultKind, formatShortDuration, toInstance } from "../table/index.ts";
-import { ClientActivity, toUseKey, type Use } from "./activity.ts";
-import type { Entry, EntryOf, Report } from "./entries.ts";
-import { FailoverCheck, type FailoverOptions } from "./failover.ts";
+import type { Period } from "../calls/index.ts";
+import { type FaultKind, formatShortDuration } from "../table/index.ts";
+import { ClientActivity } from "./activity.ts";
+import type { Entry, EntryOf, FaultTimes, FindExit, Report } from "./entries.ts";
+import { FailoverCheck } from "./failover.ts";
 import { FencingCheck } from "./fencing.ts";
-import { type ClientId, Findings, type Gap, toClientKey } from "./finding.ts";
-import { type HeldLease, LeaseCheck, type LeaseFault, type StoreState } from "./leases.ts";
-import { RETURN_MS, STALE_MS } from "./limits.ts";
-import { PlanChanges } from "./plans.ts";
+import { type ClientId, Findings, type Occurrence, toClientKey } from "./finding.ts";
+import { type FindFaults, type HeldLease, LeaseCheck, type StoreState } from "./leases.ts";
+import { STALE_MS } from "./limits.ts";
+import { Premises } from "./premises.ts";
 import { RetryChecks } from "./retries.ts";
+import { SilenceCheck } from "./silence.ts";
 import { type LockHolder, TakeoverCheck } from "./takeovers.ts";
 import { type RelayUpdate, WaitCheck, type WaitOptions } from "./waits.ts";
 
 /** Returns the ID under which a chaos run sets a fault for a client. The journals name it at each hit. */
-export const toFaultId = (kind: FaultKind, { side, user, agent = "" }: ClientId): string => `chaos ${kind} ${side} ${user} ${agent}`;
+export const toFaultId = (kind: FaultKind, { side, user }: ClientId): string => `chaos ${kind} ${side} ${user}`;
+
+/** The run itself does or sees these things. A failover that is cut short proves nothing from the journals. */
+export type RunEvent =
+  | ({ readonly kind: "failover began" } & WaitOptions)
+  | { readonly kind: "failover ended"; readonly atMs: number; readonly revision: number; readonly limitMs?: WaitOptions["limitMs"] }
+  | { readonly kind: "failover concluded"; readonly isCutShort: boolean }
+  | { readonly kind: "failover abandoned" }
+  | ({ readonly kind: "probe"; readonly state: StoreState | undefined } & Period)
+  | { readonly kind: "exit"; readonly instance: string; readonly atMs: number; readonly errorCode: number }
+  | { readonly kind: "finding"; readonly finding: Occurrence };
 
 /** Passes the journals' entries, in chronological order, to all checks, and collects their findings. */
 export class ClientObserver {
   readonly activity = new ClientActivity();
-  readonly plans = new PlanChanges();
+  readonly premises = new Premises();
   readonly findings: Findings;
-  /** These clients met a long fault, but the evidence does not show how they coped. */
-  readonly gaps = new Map<string, Gap>();
+  /** These checks follow the long fault of a master that is being played. */
+  failover: { readonly uses: FailoverCheck; readonly waits: WaitCheck } | undefined;
   /** This comes from the relay's record. */
-  watchesOverHttp: (client: ClientId) => boolean = () => false;
+  isOverHttp: (watch: EntryOf<"watch opened">) => boolean = () => false;
+  readonly findExit: FindExit = (instance, sinceMs) =>
+    this.#exitsMs.get(instance)?.find((atMs) => atMs >= sinceMs) ?? Number.POSITIVE_INFINITY;
   readonly #report: Report = (occurrence) => this.findings.add({ atMs: this.#lastEntryMs, ...occurrence });
   readonly #leases = new LeaseCheck();
-  readonly #fencing = new FencingCheck(this.#report);
-  readonly #takeovers = new TakeoverCheck(this.#report);
+  readonly #silence = new SilenceCheck();
+  readonly #fencing = new FencingCheck(this.#report, this.findExit);
+  readonly #takeovers: TakeoverCheck;
   readonly #retries = new RetryChecks(this.#report);
   readonly #lastRequestMs = new Map<string, number>();
   readonly #lastHitMs = new Map<string, number>();
-  readonly #expectedCallers = new Map<string, { readonly use: Use; readonly sinceMs: number }>();
+  readonly #exitsMs = new Map<string, number[]>();
   readonly #estimateCommitMs: (revision: number) => number;
-  #fault: { readonly failover: FailoverCheck; readonly waits: WaitCheck } | undefined;
+  readonly #faults: readonly FaultTimes[];
   #lastEntryMs = 0;
 
-  constructor(estimateCommitMs: (revision: number) => number, faults: readonly { readonly startMs: number }[] = []) {
+  constructor(estimateCommitMs: (revision: number) => number, faults: readonly FaultTimes[] = []) {
     this.#estimateCommitMs = estimateCommitMs;
+    this.#faults = faults;
     this.findings = new Findings(faults);
+    this.#takeovers = new TakeoverCheck(this.#report, faults, this.findExit);
   }
 
-  get needsStoreState(): boolean {
-    return this.#leases.hasLiveLeases;
-  }
   /** The leases that hold a lock come first. */
   heldLeases(nowMs: number): readonly HeldLease[] {
-    const { holdingLeases } = this.#takeovers;
-    const inStore = this.#leases.held.toSorted((a, b) => Number(holdingLeases.has(b.id)) - Number(holdingLeases.has(a.id)));
+    const { holdingLeases: locks } = this.#takeovers;
+    const inStore = this.#leases.listHeld(locks).toSorted((a, b) => Number(locks.has(b.id)) - Number(locks.has(a.id)));
     return [...inStore, ...this.#fencing.heldLeases(nowMs)];
   }
   holders(nowMs: number): readonly LockHolder[] {
@@ -65,78 +79,73 @@ export class ClientObserver {
 
   add(entry: Entry): void {
     this.#lastEntryMs = entry.atMs;
-    this.#fault?.failover.add(entry);
+    this.failover?.uses.add(entry);
     this.#checkRetries(entry);
     if (entry.kind === "serializable read") this.#checkStaleness(entry);
     if (entry.kind === "fault") this.#lastHitMs.set(entry.fault, entry.atMs);
-    this.#leases.add(entry);
-    this.#fencing.add(entry);
-    this.#takeovers.add(entry);
-    this.plans.add(entry);
-    this.activity.add(entry);
-    if (entry.kind === "call" || entry.kind === "watch opened") this.#lastRequestMs.set(toInstance(entry.user), entry.atMs);
+    for (const check of [this.#leases, this.#fencing, this.#takeovers, this.#silence, this.activity]) check.add(entry);
+    if (entry.kind === "call" || entry.kind === "watch opened") this.#lastRequestMs.set(entry.user, entry.atMs);
   }
   addRelayUpdate(update: RelayUpdate): void {
-    this.#fault?.waits.update(update);
+    this.failover?.waits.update(update);
   }
-  endJournal(source: string, atMs: number): void {
+  endJournal(source: string): void {
     this.activity.endJournal(source);
-    this.#leases.endJournal(source, atMs);
-  }
-  addStoreState(state: StoreState, requestedMs: number): void {
-    const renewedIds = new Set(this.#leases.held.map(({ id }) => id));
-    const ended = this.#leases.addState(state, requestedMs);
-    this.#fencing.endLeases(ended, renewedIds, state.revision);
-    this.#takeovers.endLeases(ended, requestedMs);
-  }
-  addExit(instance: string, atMs: number): void {
-    this.#takeovers.addExit(instance, atMs);
-    this.plans.addExit(instance, atMs);
-  }
-  /** Call this at the end of a fault that has kept the instance from the cluster. */
-  addReturn(instance: string, atMs: number): void {
-    this.#takeovers.addReturn(instance, atMs);
+    this.#leases.endJournal(source);
   }
 
-  beginFailover(options: Omit<FailoverOptions, "activity"> & WaitOptions): { readonly failover: FailoverCheck; readonly waits: WaitCheck } {
-    this.#fault = { failover: new FailoverCheck({ ...options, activity: this.activity }), waits: new WaitCheck(options) };
-    return this.#fault;
-  }
-  /** Forgets a fault that turned out to be too short to show anything. */
-  abandonFailover(): void {
-    this.#fault = undefined;
-  }
-  /** Returns whether the evidence has shown for any client how it coped with the fault. */
-  concludeFailover(options: { readonly isCutShort: boolean }): boolean {
-    const measured = this.#fault?.waits.conclude() ?? [];
-    const verdicts = this.#fault?.failover.conclude(options) ?? [];
-    this.#fault = undefined;
-    // A measured outage says more than a suspicion, and a client whose watch is stuck may make no calls for that very reason.
-    const proven = verdicts.flatMap(({ finding }) => (finding?.level === "failure" ? finding : []));
-    const explained = new Set([...measured, ...proven].map(({ client }) => toClientKey(client)));
-    for (const finding of measured) this.#report(finding);
-    for (const { use, finding, gap } of verdicts) {
-      const isExplained = explained.has(toClientKey(use.client));
-      // An HTTP client may have a long timeout on purpose, and its requests do not show it.
-      if (finding !== undefined && !(isExplained && finding.kind === "no failover"))
-        this.#report(this.watchesOverHttp(use.client) ? { ...finding, level: "warning" } : finding);
-      if (gap !== undefined && !isExplained) this.gaps.set(`${toUseKey(use)}\n${gap.fix}`, gap);
+  addEvent(event: RunEvent): void {
+    if (event.kind === "failover began") {
+      const uses = this.activity.uses(event.startMs).filter(({ master }) => event.masters.includes(master));
+      this.failover = { uses: new FailoverCheck({ ...event, uses, activity: this.activity }), waits: new WaitCheck(event) };
+    } else if (event.kind === "failover ended") {
+      this.failover?.waits.end(event.atMs, event.limitMs);
+      this.failover?.uses.end(event.atMs, event.revision);
+    } else if (event.kind === "probe") this.#addProbe(event);
+    else if (event.kind === "exit") this.#addExit(event);
+    else if (event.kind === "finding") this.#report(event.finding);
+    else {
+      if (event.kind === "failover concluded") this.#concludeFailover(event.isCutShort);
+      this.failover = undefined;
     }
-    return explained.size > 0 || verdicts.some(({ isJudged }) => isJudged);
-  }
-  /** Expects the clients that called regularly before a fault to call again after its end at `sinceMs`. */
-  expectReturn(uses: readonly Use[], sinceMs: number): void {
-    for (const use of uses) if (use.kind === "calls" && use.isRegular) this.#expectedCallers.set(toUseKey(use), { use, sinceMs });
   }
 
-  /** Adds the findings that depend on what never happened. Call it once, after the command has exited at `endMs`. */
-  finish(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[]): void {
-    this.#takeovers.finish(endMs);
-    this.#leases.conclude(endMs, findFaults, this.#report);
-    for (const { use, sinceMs } of this.#expectedCallers.values()) {
-      const text = `called regularly before a fault, but not in the ${formatShortDuration(endMs - sinceMs)} after it`;
-      if (!this.activity.hasReturned(use, sinceMs) && endMs - sinceMs >= RETURN_MS)
-        this.#report({ kind: "gave up", level: "warning", client: use.client, text, atMs: sinceMs });
+  /** Lists what has not happened so far. A client may still make up for each of these. */
+  listOmissions(findFaults: FindFaults): readonly Occurrence[] {
+    return [...this.#silence.list(this.#faults, this.findExit), ...this.#leases.list(findFaults, this.findExit)];
+  }
+
+  /** Call this once, with the time at which the run ended. */
+  finish(endMs: number, findFaults: FindFaults, isCutShort: boolean): void {
+    this.#takeovers.finish(endMs, isCutShort);
+    this.#fencing.finish(endMs);
+    for (const omission of this.listOmissions(findFaults)) this.#report(omission);
+  }
+
+  #addProbe({ state, ...period }: Extract<RunEvent, { kind: "probe" }>): void {
+    this.premises.addProbe(period, state !== undefined);
+    if (state === undefined) return;
+    const renewedIds = new Set(this.#leases.listHeld().map(({ id }) => id));
+    const ended = this.#leases.addState(state, period.startMs);
+    this.#fencing.endLeases(ended, renewedIds, state.revision);
+    this.#takeovers.endLeases(ended, period.startMs);
+  }
+
+  #addExit({ instance, atMs, errorCode }: Extract<RunEvent, { kind: "exit" }>): void {
+    this.#exitsMs.getOrInsert(instance, []).push(atMs);
+    const client = { side: "store", user: instance } as const;
+    if (errorCode !== 0) this.#report({ kind: "error exit", level: "not judged", client, atMs, text: `exited with ${errorCode}` });
+  }
+
+  #concludeFailover(isCutShort: boolean): void {
+    const measured = this.failover?.waits.conclude() ?? [];
+    for (const finding of measured) this.#report(finding);
+    for (const { use, ...finding } of isCutShort ? [] : (this.failover?.uses.conclude() ?? [])) {
+      // A measured outage says more than a suspicion.
+      if (finding.level === "observation" && measured.some(({ client }) => toClientKey(client) === toClientKey(use.client))) continue;
+      // An HTTP client may have a long timeout on purpose, and its requests do not show it.
+      const mayWait = finding.level === "failure" && use.kind === "watch" && this.isOverHttp(use.opening);
+      this.#report(mayWait ? { ...finding, level: "warning" } : finding);
     }
   }
 

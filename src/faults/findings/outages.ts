@@ -1,8 +1,9 @@
-import type { Call } from "../calls/index.ts";
+import type { Call, Period } from "../calls/index.ts";
 import { lengthOf, type Outage } from "../experience/index.ts";
 import { formatShortDuration } from "../table/index.ts";
 import type { ClientId, Occurrence } from "./finding.ts";
-import type { FindingKind } from "./kinds.ts";
+import type { OutageCause } from "./kinds.ts";
+import { measureOverlap } from "./premises.ts";
 
 // Names the cause of an outage, and judges it against `--max-wait`.
 
@@ -22,9 +23,12 @@ export interface FaultPeriod {
   readonly services?: readonly string[] | undefined;
 }
 
-function findCause({ call, failures, endMs, wasServedElsewhere }: Outage, fault: Omit<FaultPeriod, "healedMs"> | undefined): FindingKind {
+function findCause(
+  { call, failures, endMs, wasServedElsewhere }: Outage,
+  fault: Omit<FaultPeriod, "healedMs"> | undefined,
+): OutageCause | undefined {
   const state = fault?.victims.includes(call.master) ? fault.state : undefined;
-  if (failures > 1 && state === undefined) return "outage";
+  if (failures > 1 && state === undefined) return undefined;
   if (failures > 1) return wasServedElsewhere ? "stalled calls" : "no failover";
   if (state === undefined || state === "down") return "long wait";
   // No deadline would end a stream that is meant to stay open.
@@ -43,31 +47,40 @@ export function describeOutage(outage: Outage, client: ClientId, fault: Omit<Fau
     failures > 1
       ? `had every ${formatTarget(outage)} fail for ${length} (${failures} calls${where && `, the last${where}`})`
       : `waited ${length} for ${formatTarget(outage)}${where}`;
-  return { kind: findCause(outage, fault), client, text, atMs: Math.max(startMs, fault?.startMs ?? 0) };
+  return { kind: "outage", cause: findCause(outage, fault), client, text, atMs: Math.max(startMs, fault?.startMs ?? 0) } as const;
 }
 
 const isRenewal = ({ expects, method }: Call): boolean => expects === "renewal" || /lease\/keepalive| leases$/.test(method);
 
 /** No client can be blamed for the time in which there was no quorum, all masters withheld what it waited for, or a fault was aimed at it. */
-function countUnavoidableMs({ withholds, services, startMs, healedMs }: FaultPeriod, outage: Outage, heldUntilMs: number): number {
-  const overlapUntil = (endMs: number): number => Math.max(0, Math.min(endMs, healedMs) - Math.max(outage.startMs, startMs));
-  if (services?.includes(outage.call.instance)) return overlapUntil(outage.endMs);
-  if (withholds === "events") return overlapUntil(heldUntilMs);
-  return withholds === "calls" || (withholds === "renewals" && isRenewal(outage.call)) ? overlapUntil(outage.endMs) : 0;
+function listUnavoidable(
+  { withholds, services, startMs, healedMs }: FaultPeriod,
+  { call }: Outage,
+  heldUntilMs: number,
+): readonly Period[] {
+  if (services?.includes(call.instance) || withholds === "calls" || (withholds === "renewals" && isRenewal(call)))
+    return [{ startMs, endMs: healedMs }];
+  return withholds === "events" ? [{ startMs, endMs: Math.min(healedMs, heldUntilMs) }] : [];
 }
 
 interface Limit {
   readonly maxWaitMs: number;
   /** These faults overlap the outage. */
   readonly faults: readonly FaultPeriod[];
+  /** In these periods, the machine was stalled or no quorum served. */
+  readonly excused: readonly Period[];
   /** This is given for an event: the time until which its watch was open and silent. */
   readonly heldUntilMs?: number | undefined;
 }
 
-export function judgeAgainstLimit(outage: Outage, client: ClientId, { maxWaitMs, faults, heldUntilMs = 0 }: Limit): Occurrence | undefined {
-  const unavoidableMs = faults.reduce((sum, fault) => sum + countUnavoidableMs(fault, outage, heldUntilMs), 0);
+export function judgeAgainstLimit(
+  outage: Outage,
+  client: ClientId,
+  { maxWaitMs, faults, excused, heldUntilMs = 0 }: Limit,
+): Occurrence | undefined {
+  const unavoidableMs = measureOverlap([...excused, ...faults.flatMap((fault) => listUnavoidable(fault, outage, heldUntilMs))], outage);
   if (lengthOf(outage) - unavoidableMs <= maxWaitMs) return undefined;
-  const described = describeOutage(outage, client, faults[0]);
+  const described = describeOutage(outage, client, faults.find(({ victims }) => victims.includes(outage.call.master)) ?? faults[0]);
   return {
     ...described,
     level: "failure",

@@ -25,7 +25,7 @@ export class RetryChecks {
 
   /**
    * Each request is counted separately, because several loops that all pause can together fail as often as one that does not. Several
-   * loops may also send the same request, so even a fast burst is only a warning.
+   * loops may also send the same request, so even a fast burst is only observed.
    */
   addError(client: EntryOf<"call" | "watch opened">): void {
     const key = `${toClientKey(client)}\n${toRequestKey(client)}`;
@@ -35,7 +35,7 @@ export class RetryChecks {
     this.#backoff.forget(key);
     this.#report({
       kind: "no backoff",
-      level: "warning",
+      level: "observation",
       client,
       text: `sent ${RETRIES_MAX} failing requests within ${formatShortDuration(burst.durationMs)}`,
     });
@@ -73,7 +73,7 @@ export class RetryChecks {
     if (first.path !== path && (first.hasUsualValue || write.lease !== undefined)) return;
     this.#unansweredWrites.delete(key);
     const text = `stored ${first.path} again${first.path === path ? "" : ` as ${path}`} after the response was lost`;
-    this.#report({ kind: "duplicate write", level: "warning", client: write, text });
+    this.#report({ kind: "duplicate write", level: "observation", client: write, text });
   }
   /** Marks the client's last stored write as one whose response was lost. */
   addLostResponse(hit: EntryOf<"fault">): void {

@@ -1,10 +1,10 @@
-import { formatShortDuration, isReplicaUser, isSameResource, toInstance } from "../table/index.ts";
-import type { Entry, EntryOf, Report } from "./entries.ts";
-import { type ClientId, toClientKey } from "./finding.ts";
+import { COMMAND_INSTANCE, formatShortDuration, isSameResource, isServiceInstance } from "../table/index.ts";
+import type { Entry, EntryOf, FaultTimes, FindExit, Report } from "./entries.ts";
+import { type ClientId, formatService, type Occurrence, toClientKey } from "./finding.ts";
 import { LEASE_GRACE_MS, LOST_LOCKS_MAX } from "./limits.ts";
 
-// Detects a lock in the store that expired and was taken again while its former holder still believed in it. The work under a lock is
-// usually invisible to the masters, but a holder that releases the lock long after the takeover has probably worked until then.
+// Detects a lock in the store that expired while its holder lived. The work under a lock is invisible to the masters, so only a check can
+// say whether that did harm. `--fail-on` has a narrower test: a holder that releases the lock long after a takeover may have worked on.
 
 type Claim = EntryOf<"stored">;
 
@@ -29,18 +29,27 @@ function toLockName({ resource, lease = "" }: Claim): string {
   return resource.slice(slash + 1).padStart(lease.length, "0") === lease ? resource.slice(0, slash) : resource;
 }
 
+const isOneProcess = ({ user }: Claim): boolean => isServiceInstance(user) && user !== COMMAND_INSTANCE;
+
+export const toLockLoss = (client: ClientId, lock: string, atMs: number): Occurrence => ({
+  ...{ kind: "two holders", level: "not judged", isInconclusive: true, client, atMs },
+  text: `lost ${lock} while it lived, and the cluster cannot see whether its work went on`,
+});
+
 export class TakeoverCheck {
   readonly #report: Report;
   /** Maps each lock's name to its holder, followed by the clients that wait for it. */
   readonly #queues = new Map<string, readonly Claim[]>();
   #lostLocks: LostLock[] = [];
-  /** This has the time at which the process that made a claim has exited. */
-  readonly #exitsMs = new WeakMap<Claim, number>();
-  /** This has the end of the latest fault that kept each instance from the cluster. */
-  readonly #returnsMs = new Map<string, number>();
+  /** Maps each claim to the time of the poll that missed its lease. */
+  readonly #expiriesMs = new Map<Claim, number>();
+  readonly #faults: readonly FaultTimes[];
+  readonly #findExit: FindExit;
 
-  constructor(report: Report) {
+  constructor(report: Report, faults: readonly FaultTimes[], findExit: FindExit) {
     this.#report = report;
+    this.#faults = faults;
+    this.#findExit = findExit;
   }
 
   /** Lists the leases of the clients that hold a lock, rather than wait for one. */
@@ -52,34 +61,30 @@ export class TakeoverCheck {
     return [...this.#queues].flatMap(([lock, [holder]]) => (holder === undefined ? [] : { lock, user: holder.user }));
   }
 
-  /** A replica's work ends with its process. */
-  addExit(instance: string, atMs: number): void {
-    for (const claim of [...[...this.#queues.values()].flat(), ...this.#lostLocks.map((lost) => lost.claim)])
-      if (isReplicaUser(claim.user) && toInstance(claim.user) === instance && !this.#exitsMs.has(claim)) this.#exitsMs.set(claim, atMs);
-  }
-
-  addReturn(instance: string, atMs: number): void {
-    this.#returnsMs.set(instance, atMs);
+  #exitOf({ user, atMs }: Claim): number {
+    return this.#findExit(user, atMs);
   }
 
   /** A replica cannot release its lock while it is paused or cut off, so that time says nothing about its work. */
   #countFromMs({ user }: Claim, takeoverMs: number): number {
-    return Math.max(takeoverMs, this.#returnsMs.get(toInstance(user)) ?? 0);
+    return Math.max(takeoverMs, this.#faults.findLast(({ services }) => services?.includes(user))?.endMs ?? 0);
   }
 
   /** Returns whether a running replica has lost a lock to a rival, and has neither released it nor contended again. */
   mayStillWork(client: ClientId): boolean {
-    return this.#unreleased.some(({ claim }) => toClientKey(claim) === toClientKey(client) && !this.#exitsMs.has(claim));
+    return this.#unreleased.some(({ claim }) => toClientKey(claim) === toClientKey(client) && !Number.isFinite(this.#exitOf(claim)));
   }
 
   /** Reports the former holders of which it is unknown when they stopped their work. Call it after the command has exited. */
-  finish(endMs: number): void {
-    for (const { claim, takeover } of this.#unreleased) {
-      const silenceMs = (this.#exitsMs.get(claim) ?? endMs) - this.#countFromMs(claim, takeover?.atMs ?? endMs);
+  finish(endMs: number, isCutShort: boolean): void {
+    for (const [claim, atMs] of this.#expiriesMs)
+      if (this.#exitOf(claim) > atMs) this.#report(toLockLoss(claim, `the lock ${toLockName(claim)}`, atMs));
+    for (const { claim, takeover } of isCutShort ? [] : this.#unreleased) {
+      const silenceMs = Math.min(this.#exitOf(claim), endMs) - this.#countFromMs(claim, takeover?.atMs ?? endMs);
       if (takeover === undefined || silenceMs <= LEASE_GRACE_MS) continue;
-      const loss = `lost the lock ${toLockName(claim)} to ${takeover.user}`;
+      const loss = `lost the lock ${toLockName(claim)} to ${formatService(takeover.user)}`;
       const text = `${loss}, and ran for ${formatShortDuration(silenceMs)} more without releasing it or asking for it again`;
-      this.#report({ kind: "lock not released", level: "warning", client: claim, text, atMs: takeover.atMs });
+      this.#report({ kind: "lock not released", level: "observation", client: claim, text, atMs: takeover.atMs });
     }
   }
 
@@ -87,7 +92,7 @@ export class TakeoverCheck {
   get #unreleased(): readonly LostLock[] {
     return this.#lostLocks.filter(
       ({ claim, takeover, unconfirmedSinceMs, hasSeenRival }) =>
-        takeover !== undefined && !hasSeenRival && unconfirmedSinceMs === undefined && isReplicaUser(claim.user),
+        takeover !== undefined && !hasSeenRival && unconfirmedSinceMs === undefined && isOneProcess(claim),
     );
   }
 
@@ -109,6 +114,8 @@ export class TakeoverCheck {
       const [next] = this.#queues.get(toLockName(claim)) ?? [];
       this.#addLoss({ claim, takeover: next && { user: next.user, atMs } });
     }
+    for (const { claim } of this.#lostLocks)
+      if (ids.includes(claim.lease ?? "") && this.#expiriesMs.size < LOST_LOCKS_MAX) this.#expiriesMs.set(claim, atMs);
   }
 
   #addClaim(claim: Claim): void {
@@ -122,7 +129,7 @@ export class TakeoverCheck {
 
     const isSameLock = (lost: LostLock): boolean => toLockName(lost.claim) === name;
     // A replica is one process, so by contending again it shows that it knows of its loss.
-    if (isReplicaUser(claim.user)) this.#lostLocks = this.#lostLocks.filter((lost) => !isSameLock(lost) || lost.claim.user !== claim.user);
+    if (isOneProcess(claim)) this.#lostLocks = this.#lostLocks.filter((lost) => !isSameLock(lost) || lost.claim.user !== claim.user);
     for (const lost of this.#lostLocks.filter(isSameLock)) lost.takeover ??= claim;
   }
 
@@ -158,12 +165,15 @@ export class TakeoverCheck {
   }
 
   #release({ atMs }: Entry, matches: (claim: Claim) => boolean): void {
+    // A poll can miss a lease before the journal with its revocation is read.
+    for (const [claim, expiryMs] of this.#expiriesMs)
+      if (matches(claim) && atMs <= expiryMs + LEASE_GRACE_MS) this.#expiriesMs.delete(claim);
     const lost = this.#lostLocks.findLast(({ claim }) => matches(claim));
     this.#lostLocks = this.#lostLocks.filter(({ claim }) => !matches(claim));
     if (lost?.takeover === undefined || lost.unconfirmedSinceMs !== undefined) return;
     const { claim, takeover } = lost;
     if (atMs - this.#countFromMs(claim, takeover.atMs) <= LEASE_GRACE_MS) return;
-    const text = `released its expired lock ${toLockName(claim)} ${formatShortDuration(atMs - takeover.atMs)} after ${takeover.user} had taken it`;
-    this.#report({ kind: "two holders", level: "warning", client: claim, text });
+    const text = `released its expired lock ${toLockName(claim)} ${formatShortDuration(atMs - takeover.atMs)} after ${formatService(takeover.user)} had taken it`;
+    this.#report({ kind: "two holders", level: "observation", client: claim, text });
   }
 }

@@ -8,7 +8,8 @@ import { describeOutage, type MasterState } from "./outages.ts";
 // Judges the outages of clients during one long fault, which leaves a majority serving. The evidence is the relay's record.
 
 export interface WaitOptions {
-  readonly master: string;
+  /** The fault hits these masters, which are a minority. */
+  readonly masters: readonly string[];
   readonly state: MasterState;
   readonly startMs: number;
   /** A client has this long to leave the master. */
@@ -19,8 +20,9 @@ export interface WaitOptions {
 export interface RelayUpdate {
   readonly ended: readonly Call[];
   readonly openOutages: readonly Outage[];
-  readonly identify: (call: Call) => ClientId;
 }
+
+export const toCaller = ({ side, instance, agent }: Call): ClientId => ({ side, user: instance, agent });
 
 export type ClientOutage = Outage & { readonly client: ClientId };
 
@@ -34,7 +36,7 @@ interface Counts {
 }
 
 export class WaitCheck {
-  readonly #options: WaitOptions;
+  #options: WaitOptions;
   readonly #counts = new Map<string, Counts>();
   #open: readonly ClientOutage[] = [];
   #lastTroubleMs = Number.NEGATIVE_INFINITY;
@@ -45,11 +47,11 @@ export class WaitCheck {
   }
 
   /** What happens after the fault's end does not count. */
-  update({ ended, openOutages, identify }: RelayUpdate): void {
+  update({ ended, openOutages }: RelayUpdate): void {
     if (this.#endMs !== undefined) return;
-    for (const call of ended) this.#count(call, identify(call));
+    for (const call of ended) this.#count(call, toCaller(call));
     const lasting = openOutages.filter((outage) => outage.failures > 1 || (outage.failures === 0 && lengthOf(outage) >= STALL_MS));
-    this.#open = lasting.map((outage) => ({ ...outage, client: identify(outage.call) }));
+    this.#open = lasting.map((outage) => ({ ...outage, client: toCaller(outage.call) }));
   }
 
   /** Returns an outage for whose outcome the fault should go on, or true if a client may run into the faulty master again. */
@@ -69,7 +71,8 @@ export class WaitCheck {
   }
 
   /** Call this just before the master is healed. */
-  end(atMs: number): void {
+  end(atMs: number, limitMs = this.#options.limitMs): void {
+    this.#options = { ...this.#options, limitMs };
     this.#endMs = atMs;
   }
 
@@ -88,7 +91,7 @@ export class WaitCheck {
     const key = toClientKey(client);
     const counts = this.#counts.get(key) ?? { client, troubled: 0, stalled: 0, servedElsewhere: 0, lastStall: undefined };
     this.#counts.set(key, counts);
-    if (call.master !== this.#options.master) {
+    if (!this.#options.masters.includes(call.master)) {
       if (call.outcome === "answered") counts.servedElsewhere++;
       return;
     }
@@ -106,13 +109,13 @@ export class WaitCheck {
   }
 
   get #faultText(): string {
-    const { master, state, startMs } = this.#options;
-    return `${master} was ${state} for ${formatShortDuration((this.#endMs ?? startMs) - startMs)}`;
+    const { masters, state, startMs } = this.#options;
+    return `${masters.join("+")} was ${state} for ${formatShortDuration((this.#endMs ?? startMs) - startMs)}`;
   }
 
   /** An HTTP client may have a longer timeout on purpose. */
   #judgeOutage(outage: ClientOutage): Occurrence {
-    const fault = { ...this.#options, victims: [this.#options.master], endMs: outage.endMs };
+    const fault = { ...this.#options, victims: this.#options.masters, endMs: outage.endMs };
     const described = describeOutage(outage, outage.client, fault);
     const text = `${described.text} while ${this.#faultText} and the others served`;
     return { ...described, text, level: outage.call.isGrpc ? "failure" : "warning" };
@@ -126,6 +129,6 @@ export class WaitCheck {
     const total = stalled + servedElsewhere;
     const example = `${lastStall.method}${lastStall.key && ` of ${lastStall.key}`}`;
     const text = `had ${stalled} of ${total} calls stall, such as ${example}, while ${this.#faultText}`;
-    return { kind: "stalled calls", client, level: "warning", text, atMs: lastStall.startMs };
+    return { kind: "outage", cause: "stalled calls", client, level: "observation", text, atMs: lastStall.startMs };
   }
 }

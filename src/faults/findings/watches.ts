@@ -12,14 +12,13 @@ export interface SimilarResumptions {
   /** This is the total number of events that they skipped or repeated. */
   readonly eventCount: number;
   readonly faults: readonly number[];
-  /** The client has since shown that it may no longer want these watches. */
-  readonly hasChangedPlan: boolean;
+  /** The last of these watches ended at this time. */
+  readonly lastMs: number;
 }
 
-export const formatWatch = ({ resource, selection }: Resumption["watch"]): string =>
-  `watch of ${resource}${selection && ` (${selection})`}`;
+const formatWatch = ({ resource, selection }: Resumption["watch"]): string => `watch of ${resource}${selection && ` (${selection})`}`;
 
-function describe({ example: { watch, verdict }, count, eventCount, hasChangedPlan }: SimilarResumptions) {
+function describe({ example: { watch, verdict }, count, eventCount }: SimilarResumptions) {
   const [subject, resumptions, events] = [formatWatch(watch), pluralize(count, "resumption"), pluralize(eventCount, "event")];
   const first = "first" in verdict && verdict.first ? `${JSON.stringify(verdict.first.key)} at revision ${verdict.first.revision}` : "";
   switch (verdict.kind) {
@@ -31,15 +30,19 @@ function describe({ example: { watch, verdict }, count, eventCount, hasChangedPl
       return ["skipped", "warning", `gave no revision in ${resumptions} of its ${subject}, but no ${missed} fell into the gap`] as const;
     }
     case "deaf": {
-      const text = `never reopened its ${subject}${count > 1 ? ` (${count} watches)` : ""}; the first event that it missed is ${first}`;
-      return hasChangedPlan
-        ? (["deaf", "warning", `${text}, but it may have changed its plan`] as const)
-        : (["deaf", "failure", text] as const);
+      const missed = first ? `the first event that it missed is ${first}` : "no event has happened since";
+      return ["deaf", "not judged", `never reopened its ${subject}${count > 1 ? ` (${count} watches)` : ""}; ${missed}`] as const;
     }
+    case "not judged":
+      return [
+        "unclear watch",
+        "not judged",
+        `may have missed events at ${pluralize(count, "end")} of its ${subject}: ${verdict.why}`,
+      ] as const;
     case "repeated":
       return count < REPETITIONS_MIN
         ? undefined
-        : (["repeated", "warning", `got ${events} again in ${resumptions} of its ${subject}`] as const);
+        : (["repeated", "observation", `got ${events} again in ${resumptions} of its ${subject}`] as const);
     default:
       return undefined;
   }
@@ -49,10 +52,15 @@ export function toWatchFinding(group: SimilarResumptions): Occurrence | undefine
   const described = describe(group);
   if (described === undefined) return undefined;
   const [kind, level, text] = described;
-  return { kind, level, text, client: group.example.watch, atMs: group.example.endedMs, faults: group.faults };
+  const isInconclusive = kind === "deaf" && group.eventCount === 0;
+  return { kind, level, text, isInconclusive, client: group.example.watch, atMs: group.lastMs, faults: group.faults };
 }
 
+export const AMBIGUITY = "the record fits several of its watches equally";
+
+/** These ends are shown, and do not keep the run from passing. */
 export function toWatchGap({ example: { watch, verdict }, count }: SimilarResumptions): Gap | undefined {
-  if (verdict.kind !== "not judged") return undefined;
-  return { text: `${pluralize(count, "end")} of the ${formatWatch(watch)} by ${formatClient(watch)}: ${verdict.why}` };
+  if (verdict.kind !== "ambiguous" && verdict.kind !== "too early") return undefined;
+  const why = verdict.kind === "ambiguous" ? AMBIGUITY : "it ended before it had to reopen the watch";
+  return { text: `${pluralize(count, "end")} of the ${formatWatch(watch)} by ${formatClient(watch)}: ${why}`, service: watch.user };
 }

@@ -173,9 +173,9 @@ export class Injector {
   }
   /** Reports a client's activity to the journal and the listeners. `side` names the server, and `isOwn` marks cluster-internal requests. */
   record(request: RequestAttributes, details: EventDetails): void {
-    const { side, user, verb, resource, subresource, name, isOwn, agent } = request;
+    const { side, user, verb, resource, subresource, name, isOwn, agent, instance } = request;
     if (!this.isActive) return;
-    const origin = { ...(isOwn && { isOwn }), ...(agent && this.onNote && { agent }) };
+    const origin = { ...(isOwn && { isOwn }), ...(agent && this.onNote && { agent }), ...(instance && this.onNote && { instance }) };
     const event = { side, user, verb, resource, subresource, name, ...origin, ...details, atMs: this.#clock.wallMs() };
     if (this.#journal.observes(user)) this.#journal.add(event);
     for (const listener of this.#listeners) listener(event);

@@ -19,8 +19,6 @@ interface CallDetails {
   readonly kind: "call";
   /** The response was 429, 5xx or a gRPC equivalent. */
   readonly isError: boolean;
-  /** The call reached one of the store's usual ports, and so did not pass the relay. */
-  readonly isDirect?: true;
 }
 
 interface StoredDetails {

@@ -1,5 +1,4 @@
 export {
-  COMMAND_INSTANCE,
   INSTANCES_VARIABLE,
   type InstancePorts,
   type RelayPreface,

@@ -1,8 +1,7 @@
+import { COMMAND_INSTANCE } from "../table/index.ts";
+
 /** `trimast run --chaos` sets this for its masters, to the JSON of a list of `InstancePorts`. */
 export const INSTANCES_VARIABLE = "TRIMAST_CHAOS_INSTANCES";
-
-/** This stands for a command without replicas. It has ports of its own only because their member list must name the relay. */
-export const COMMAND_INSTANCE = "";
 
 /** The masters attribute each call at these ports to one process, so that the process need not identify itself. */
 export interface InstancePorts {

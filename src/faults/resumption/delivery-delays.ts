@@ -25,7 +25,7 @@ export interface Reconnection {
 }
 
 export class DeliveryDelays {
-  /** For each fault's index, this has the longest wait of each client. An uncertain wait does not displace a certain one. */
+  /** For each fault's index, this has the longest wait of each client for each resource. An uncertain wait does not displace a certain one. */
   readonly #longestByFault = new Map<number, Map<string, LateEvent>>();
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits: CommitTimes;
@@ -84,8 +84,8 @@ export class DeliveryDelays {
   #add(faultIndex: number, event: LateEvent): void {
     const byClient = this.#longestByFault.get(faultIndex) ?? new Map<string, LateEvent>();
     this.#longestByFault.set(faultIndex, byClient);
-    const { side, user, agent } = event.watch;
-    keepLongest(byClient, [side, user, agent, event.isCertain].join("\n"), event);
+    const { side, user, resource } = event.watch;
+    keepLongest(byClient, [side, user, resource, event.isCertain].join("\n"), event);
   }
 
   /** The whole wait counts for every fault that overlaps it. */

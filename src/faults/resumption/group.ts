@@ -1,6 +1,6 @@
 import { REFUSAL_MS, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.ts";
 import { findBestPredecessor, isExactMatch } from "./ranking.ts";
-import { type Read, ReadHistory } from "./read-history.ts";
+import { ReadHistory } from "./read-history.ts";
 import {
   type EndedWatch,
   type FaultSpan,
@@ -16,9 +16,9 @@ import {
 // this module infers the pairs:
 //
 // 1. Watches are grouped by their authenticated user and their watched keys. Several clients may share a user, and thus a group.
-// 2. Each new watch is paired with the ended watch of its group that fits best, by revision, time and client software.
-// 3. A pair that may be wrong is marked as ambiguous, so that no client is blamed for it. An exact match is never ambiguous: the same
-//    software has continued at exactly the revision that the predecessor had reached.
+// 2. Each new watch is paired with the ended watch of its group that fits best, by revision and time.
+// 3. A pair that may be wrong is marked as ambiguous, so that no client is blamed for it. An exact match is never ambiguous: the new
+//    watch has continued at exactly the revision that the predecessor had reached.
 // 4. A pair becomes final `SUCCESSOR_AMBIGUITY_MS` after its successor was opened, and is then returned to the caller for checking.
 
 /** A watch that has ended, and the one that continues it. */
@@ -52,8 +52,8 @@ export class WatchGroup {
   #openCount = 0;
   /** The open watches that may each have replaced several ended ones. */
   #established: Watch[] = [];
-  /** Maps each client software to the newest event that any of its watches was sent. */
-  readonly #newestSentRevisions = new Map<string | undefined, number>();
+  /** This is the newest event that any of the watches was sent. */
+  #newestSentRevision = 0;
 
   constructor(opening: WatchOpening, faults: () => readonly FaultSpan[]) {
     this.#faults = faults;
@@ -65,13 +65,12 @@ export class WatchGroup {
   }
 
   open(watch: Watch): void {
-    this.reads.onWatchOpened(watch.opening.atMs);
     this.#openCount++;
     this.#newWatches.push(watch);
-    watch.newestSentInGroup = this.#newestSentRevisions.get(watch.opening.client) ?? 0;
+    watch.newestSentInGroup = this.#newestSentRevision;
   }
-  recordSent({ opening: { client } }: Watch, revision: number): void {
-    this.#newestSentRevisions.set(client, Math.max(revision, this.#newestSentRevisions.get(client) ?? 0));
+  recordSent(revision: number): void {
+    this.#newestSentRevision = Math.max(revision, this.#newestSentRevision);
   }
   close(watch: EndedWatch): void {
     this.#openCount--;
@@ -80,10 +79,6 @@ export class WatchGroup {
       this.#newWatches = this.#newWatches.filter((other) => other !== watch);
       this.lastRefusal = watch.opening;
     } else this.awaitingSuccessor.push(watch);
-  }
-  recordRead(read: Read): void {
-    const hasOpenWatch = this.#openCount > 0;
-    this.reads.add(read, hasOpenWatch);
   }
 
   /**
@@ -131,13 +126,11 @@ export class WatchGroup {
     this.#link(ended, newWatch);
 
     const isReopenedLate = openedMs > findReopenDeadlineMs(ended, this.#faults());
-    // `opening.client` identifies the client's software by its request headers.
-    const isOtherSoftware = ended.opening.client !== newWatch.opening.client;
     // A client that leaks watches replaces several ended ones with a single new one. Its later watches then resume none of the others.
     const wasReplaced = this.#established.some(
       ({ opening }) => opening.atMs >= ended.end.atMs && opening.atMs + SUCCESSOR_AMBIGUITY_MS < openedMs,
     );
-    const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware || wasReplaced;
+    const mayBeWrongPair = hasMixedCauses || isReopenedLate || wasReplaced;
     this.#pairs.push({ ended, successor: newWatch, isAmbiguous: mayBeWrongPair && !isExactMatch(ended, newWatch) });
   }
 

@@ -7,14 +7,12 @@ import type { EndedWatch, Watch } from "./watch.ts";
 //   0, 1  The new watch continues exactly where the old one stopped.
 //   2, 3  It starts at another, earlier revision.
 //   4, 5  It starts at a later revision, or requested none.
-//   6     It was opened by different client software, according to the request headers.
 //
 // In each pair, the first rank applies if the old watch's end was recorded before the new one was opened. The second applies if the end
 // was recorded afterwards, which happens when a server is slow to notice that a client has gone.
 const EXACT_REVISION_RANK = 0;
 const EARLIER_REVISION_RANK = 2;
 const LATER_REVISION_RANK = 4;
-const OTHER_SOFTWARE_RANK = 6;
 
 /** Returns the best match. On a tie, the watch that ended last wins. */
 export function findBestPredecessor(candidates: readonly EndedWatch[], newWatch: Watch): EndedWatch | undefined {
@@ -26,11 +24,10 @@ export function findBestPredecessor(candidates: readonly EndedWatch[], newWatch:
   return best?.watch;
 }
 
-/** Returns whether the same client software continued at exactly the revision that the old watch had reached. */
+/** Returns whether the new watch continued at exactly the revision that the old watch had reached. */
 export const isExactMatch = (ended: EndedWatch, newWatch: Watch): boolean => rankMatch(ended, newWatch) < EARLIER_REVISION_RANK;
 
 function rankMatch(ended: EndedWatch, newWatch: Watch): number {
-  if (ended.opening.client !== newWatch.opening.client) return OTHER_SOFTWARE_RANK;
   const wasStillOpen = ended.end.atMs > newWatch.opening.atMs;
   return rankRevision(ended, newWatch) + (wasStillOpen ? 1 : 0);
 }

@@ -14,16 +14,18 @@ import { type EndedWatch, type FaultSpan, findReopenDeadlineMs } from "./watch.t
 // "partial" if it may have returned only some of those keys, and otherwise "complete".
 
 /**
- * The result of checking one watch. Only "skipped" and "deaf" are violations.
+ * The result of checking one watch. Only "skipped" is proof of a mistake.
  * - "fine": the client resumed correctly.
  * - "skipped": it missed events.
- * - "deaf": it never reopened the watch, although there were new events.
+ * - "deaf": it never reopened the watch. The count is that of the events since.
  * - "repeated": it received events twice.
  * - "would skip": it resumed in a way that can miss events, but none occurred between the two watches.
  * - "not judged": the evidence is inconclusive. `why` gives the reason, in which "it" is the client.
+ * - "ambiguous": the record is complete, but fits several of the client's watches equally.
+ * - "too early": the run ended before the client had to reopen the watch.
  */
 export type Verdict =
-  | { readonly kind: "fine" | "would skip" }
+  | { readonly kind: "fine" | "would skip" | "ambiguous" | "too early" }
   | ({ readonly kind: "repeated" | "skipped" | "deaf" } & EventCount)
   | { readonly kind: "not judged"; readonly why: string };
 
@@ -39,8 +41,8 @@ export interface PendingVerdict {
 
 const FINE: Verdict = { kind: "fine" };
 export const notJudged = (why: string): Verdict => ({ kind: "not judged", why });
-export const MAY_HAVE_FINISHED = notJudged("it may have been finished with the watch, as at the end of a test");
-export const AMBIGUOUS_CLIENT = notJudged("it cannot be distinguished from another client of that user");
+const CLOSED_BY_ITSELF = notJudged("it closed the watch itself, and its next one left a gap");
+const AMBIGUOUS_CLIENT: Verdict = { kind: "ambiguous" };
 
 /** Returns a `decide` function that gives the verdict `ifAny` if the history has events of that type, and otherwise `ifNone`. */
 function decideByCount(eventType: "all" | "deletions", ifAny: "repeated" | "skipped" | "deaf", ifNone: Verdict): PendingVerdict["decide"] {
@@ -57,7 +59,7 @@ function classifyPair(group: WatchGroup, pair: ResumptionPair): ResumptionKind {
   const { lastEventRevision, caughtUpRevision } = pair.ended.progressAt(atMs);
   const reads = findRelatedReads(group, pair);
   const startsAtRead = reads.some(({ isPartial, revision }) => !isPartial && revision === after);
-  const hasReadGap = !areReadsAmbiguous(group, pair, reads) && reads.some((read) => coversGap(read, pair));
+  const hasReadGap = reads.some((read) => coversGap(read, pair));
   return judgeResumption({ after, initial, lastEventRevision, caughtUpRevision, startsAtRead, hasReadGap });
 }
 
@@ -92,7 +94,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
   }
 
   const reads = findRelatedReads(group, pair);
-  if (areReadsAmbiguous(group, pair, reads)) return fixedVerdict(AMBIGUOUS_CLIENT);
+  if (group.reads.droppedUntilMs >= ended.end.earliestReopenMs) return fixedVerdict(notJudged("it made too many reads to keep them all"));
   if (reads.some(({ isPartial }) => isPartial)) return fixedVerdict(notJudged("it reread only some of the watched keys"));
 
   // A read that came too early to cover the gap can still shorten it.
@@ -107,18 +109,18 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
     afterRevision: lastSeenRevision,
     throughRevision: startRevision,
     decide: (events) => {
-      if (mayHaveFinished(pair, events, commits)) return MAY_HAVE_FINISHED;
       const verdict = decide(events);
-      return verdict.kind === "skipped" && followsOtherWatch ? AMBIGUOUS_CLIENT : verdict;
+      if (verdict.kind !== "skipped") return verdict;
+      if (followsOtherWatch) return AMBIGUOUS_CLIENT;
+      return ended.end.how !== "by the client" || isEscapeFromFault(pair, events, commits) ? verdict : CLOSED_BY_ITSELF;
     },
   };
 }
 
-/** A test that has all its events closes its watch even at a faulty master. Its cleanup and the next test's setup then fill the gap. */
-function mayHaveFinished({ ended, successor }: ResumptionPair, { all, deletions }: MatchingEvents, commits: CommitTimes): boolean {
-  if (ended.end.how !== "by the client" || all.first === undefined) return false;
-  const isOverdue = commits.estimateCommitMs(all.first.revision) + OVERDUE_MS <= successor.opening.atMs;
-  return !isOverdue || all.count === deletions.count;
+/** Returns whether the client replaced its watch while the fault lasted, and while an event was overdue. */
+function isEscapeFromFault({ ended, successor }: ResumptionPair, { all }: MatchingEvents, commits: CommitTimes): boolean {
+  const { atMs } = successor.opening;
+  return atMs < (ended.end.faultSpan?.endMs ?? 0) && commits.estimateCommitMs(all.first?.revision ?? 0) + OVERDUE_MS <= atMs;
 }
 
 /**
@@ -136,14 +138,6 @@ export function findRelatedReads({ reads }: WatchGroup, { ended, successor }: Re
   );
 }
 
-function areReadsAmbiguous(group: WatchGroup, { ended }: ResumptionPair, reads: readonly Read[]): boolean {
-  // The list of recent reads has a size limit, so the read that covered the gap may have been dropped from it.
-  const mayHaveLostReads = group.reads.droppedUntilMs >= ended.end.earliestReopenMs;
-  // If the user also polls these keys, a read may be unrelated to the watch.
-  const mayBePolling = reads.length > 0 && group.reads.lastPollMs > ended.opening.atMs;
-  return mayHaveLostReads || mayBePolling;
-}
-
 function coversGap(read: Read, { successor }: ResumptionPair): boolean {
   if (read.isPartial || read.revision < successor.startRevision) return false;
   // If the successor requested no revision, the read must come after its opening. Otherwise a write between the two would be missed.
@@ -157,7 +151,7 @@ interface RunEnd {
   readonly faults: readonly FaultSpan[];
 }
 
-/** Evaluates a watch that the server ended and that the client had not reopened when the user's command exited. */
+/** Evaluates a watch that a fault ended and that the client had not reopened when the user's command exited. */
 export function evaluateUnresumed(ended: EndedWatch, runEnd: RunEnd): PendingVerdict {
   const { atMs: watchEndMs } = ended.end;
   const { caughtUpRevision } = ended.progressAt(watchEndMs);
@@ -171,12 +165,10 @@ export function evaluateUnresumed(ended: EndedWatch, runEnd: RunEnd): PendingVer
   // The user has since opened another watch with overlapping keys, which may have replaced this one.
   if (ended.mayHaveBeenReplaced) return fixedVerdict(AMBIGUOUS_CLIENT);
   const reopenDeadlineMs = findReopenDeadlineMs(ended, runEnd.faults);
-  if (runEnd.endMs < reopenDeadlineMs) return fixedVerdict(notJudged("the command ended before the client had time to reopen the watch"));
+  if (runEnd.endMs < reopenDeadlineMs) return fixedVerdict({ kind: "too early" });
 
-  if (ended.end.faultSpan?.isPause)
-    return fixedVerdict(notJudged("it did not reopen the watch, but may have closed it while its master was paused"));
-
-  const noEventsVerdict = notJudged("it did not reopen the watch, but no event has happened since");
+  // A client that closed the watch itself has missed nothing as long as its keys do not change.
+  const noEventsVerdict: Verdict = ended.end.how === "by the client" ? FINE : { kind: "deaf", count: 0 };
   return {
     afterRevision: caughtUpRevision,
     throughRevision: runEnd.revision,

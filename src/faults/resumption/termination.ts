@@ -20,7 +20,7 @@ export function describeTermination(watch: Watch, end: ObservedEnd, faults: read
   const faultSpan = faultIndex === undefined ? undefined : faults[faultIndex];
   // If the master died, `end.atMs` is only a lower bound. The watch cannot have ended before the fault that ended it began.
   const atMs = Math.max(end.atMs, faultSpan?.startMs ?? 0);
-  return { how: end.how, faultIndex, faultSpan, earliestReopenMs: findEarliestReopenMs(end.how, atMs, faultSpan), atMs, isVoluntary };
+  return { how: end.how, faultIndex, faultSpan, earliestReopenMs: findEarliestReopenMs(end.how, atMs, faultSpan), atMs };
 }
 
 /** Returns the index of the latest fault that may have ended the watch, or undefined if the end is unrelated to any fault. */

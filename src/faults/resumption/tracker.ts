@@ -2,18 +2,9 @@ import type { ClientEvent, ObjectVersion } from "../table/index.ts";
 import { CommitTimes } from "./commit-times.ts";
 import { DeliveryDelays } from "./delivery-delays.ts";
 import type { ResumptionPair, WatchGroup } from "./group.ts";
-import { WatchHabits } from "./habits.ts";
 import { SCOPES_PER_USER_MAX } from "./limits.ts";
 import type { EventsQuery, MatchingEvents } from "./matching.ts";
-import {
-  evaluateResumption,
-  evaluateUnresumed,
-  findRelatedReads,
-  MAY_HAVE_FINISHED,
-  notJudged,
-  type PendingVerdict,
-  type Verdict,
-} from "./rules.ts";
+import { evaluateResumption, evaluateUnresumed, findRelatedReads, notJudged, type PendingVerdict, type Verdict } from "./rules.ts";
 import { describeTermination, type ObservedEnd } from "./termination.ts";
 import { UserGroups } from "./user-groups.ts";
 import {
@@ -43,15 +34,9 @@ import {
 export interface Resumption {
   readonly watch: WatchOpening;
   readonly endedMs: number;
-  /** The client may have noticed the end this early. */
-  readonly earliestReopenMs: number;
   /** The index of the fault, or undefined if the watch's master died between two faults. */
   readonly fault: number | undefined;
-  /** When the watch's successor was opened. It is "unknown" if the successor may have resumed another watch. */
-  readonly resumedMs: number | "unknown" | undefined;
   readonly verdict: Verdict;
-  /** The events on which the verdict rests. */
-  readonly events: MatchingEvents;
 }
 
 /**
@@ -79,11 +64,6 @@ interface MasterDeath {
   readonly noticedMs: number;
 }
 
-const hasMissedEvents = ({ verdict }: Resumption): boolean => verdict.kind === "skipped" || verdict.kind === "deaf";
-const wouldSkipEvents = ({ verdict }: Resumption): boolean => verdict.kind === "would skip";
-/** The habits that a client shows later may explain such a resumption, so its verdict is final only after `review`. */
-export const needsReview = (resumption: Resumption): boolean => hasMissedEvents(resumption) || wouldSkipEvents(resumption);
-
 const NO_EVENTS: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
 
 /** This verdict does not depend on the store's history, so its range of revisions is empty. */
@@ -98,11 +78,8 @@ const toUserKey = ({ side, user }: ClientEvent): string => `${side} ${user}`;
 
 /** Tracks the watches that the user's command opens. Journal entries must be added in chronological order. */
 export class WatchResumptionTracker {
-  /** Counts the watches that were opened. */
-  openedCount = 0;
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits = new CommitTimes();
-  readonly #habits = new WatchHabits();
   readonly #delays: DeliveryDelays;
   readonly #groupsByUser = new Map<string, UserGroups>();
   /** The inner maps are keyed by watch ID, which is unique only within one journal. */
@@ -134,18 +111,10 @@ export class WatchResumptionTracker {
   estimateCommitMs(revision: number): number {
     return this.#commits.estimateCommitMs(revision);
   }
-  /** Withdraws the blame for missed events if the client's habits explain them. Call it at the end of the run, when those are known. */
-  review(resumptions: readonly Resumption[]): readonly Resumption[] {
-    const explained = new Set(
-      [hasMissedEvents, wouldSkipEvents].flatMap((isKind) => [...this.#habits.findExplained(resumptions.filter(isKind))]),
-    );
-    return resumptions.map((resumption) => (explained.has(resumption) ? { ...resumption, verdict: MAY_HAVE_FINISHED } : resumption));
-  }
   /** Adds one journal entry. `journal` is the name of the journal, which identifies the master process that wrote it. */
   add(event: ClientEvent, journal: string): void {
     // A client may catch up by reading the watched keys again, so the groups need to know which keys each read covers.
     if (event.kind === "read" && event.covers !== undefined) this.#groupsByUser.get(toUserKey(event))?.recordRead(event, event.covers);
-    if (event.kind === "write" && event.outcome === "stored") this.#habits.addWrite(event);
 
     const watchId = "watch" in event ? event.watch : undefined;
     if (watchId === undefined) return;
@@ -155,7 +124,7 @@ export class WatchResumptionTracker {
     if (open === undefined) return;
     if (event.kind === "progress") {
       open.watch.recordProgressNotification(event.revision, event.atMs);
-      open.group?.recordSent(open.watch, event.revision);
+      open.group?.recordSent(event.revision);
     }
     // Initial events are skipped, because they describe existing objects and not changes.
     if (event.kind === "sent" && !event.isInitial) this.#addDelivery(open, event.shown, event.atMs);
@@ -209,12 +178,10 @@ export class WatchResumptionTracker {
     this.#groupsByUser.set(toUserKey(opening), groups);
     const group = groups.getOrCreate(opening, this.#faults);
     const watch = new Watch(opening, journal);
-    this.#habits.addOpening(opening);
     group?.open(watch);
 
     const openWatches = this.#openByJournal.get(journal) ?? new Map<number, OpenWatch>();
     this.#openByJournal.set(journal, openWatches.set(id, { watch, group }));
-    this.openedCount++;
   }
 
   #addDelivery({ watch, group }: OpenWatch, events: readonly ObjectVersion[], atMs: number): void {
@@ -224,13 +191,12 @@ export class WatchResumptionTracker {
     this.#commits.record(lastRevision, atMs);
     watch.firstEvent ??= { revision: firstRevision, atMs };
     watch.recordEvent(lastRevision, atMs);
-    group?.recordSent(watch, lastRevision);
+    group?.recordSent(lastRevision);
     this.#delays.recordDelivery(watch, firstRevision, atMs);
   }
 
   #close({ watch, group }: OpenWatch, observedEnd: ObservedEnd): void {
     const ended = Object.assign(watch, { end: describeTermination(watch, observedEnd, this.#faults()) });
-    if (ended.end.isVoluntary) this.#habits.addVoluntaryClose(ended);
     this.#recentlyEnded.push(ended);
     if (group !== undefined) group.close(ended);
     else if (isEndedByFault(ended)) this.#endedWithoutGroup.push(ended);
@@ -247,15 +213,12 @@ export class WatchResumptionTracker {
     const completeReads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
     if (!pair.isAmbiguous) successor.priorCaughtUpRevision = Math.max(caughtUpRevision, ...completeReads.map(({ revision }) => revision));
 
-    // A client that closed its watch was reacting to the fault only if it opened the next one while the fault lasted.
-    const isReaction = successor.opening.atMs < (ended.end.faultSpan?.endMs ?? 0);
-    if (!isEndedByFault(ended) && !isReaction) return undefined;
+    if (!isEndedByFault(ended)) return undefined;
 
-    if (pair.isAmbiguous) return createPendingResumption(ended, verdict, { resumedMs: "unknown" });
+    if (pair.isAmbiguous) return createPendingResumption(ended, verdict);
     // The time that the client took to reconnect counts as the delivery delay of the first event that it missed.
     const reconnection = { ended, successor, caughtUpRevision, reads: completeReads };
     return createPendingResumption(ended, verdict, {
-      resumedMs: successor.opening.atMs,
       gapQuery: toQuery(ended.opening, caughtUpRevision, successor.startRevision),
       onGapCounted: ({ all }) => this.#delays.recordReconnection(reconnection, all.first?.revision),
     });
@@ -263,7 +226,6 @@ export class WatchResumptionTracker {
 }
 
 interface Succession {
-  readonly resumedMs?: Resumption["resumedMs"];
   readonly gapQuery?: EventsQuery | undefined;
   readonly onGapCounted?: (events: MatchingEvents) => void;
 }
@@ -274,7 +236,7 @@ const toQuery = ({ scope }: WatchOpening, after: number, through: number): Event
 function createPendingResumption(
   { opening, end }: EndedWatch,
   { afterRevision, throughRevision, decide }: PendingVerdict,
-  { resumedMs, gapQuery, onGapCounted }: Succession = {},
+  { gapQuery, onGapCounted }: Succession = {},
 ): PendingResumption {
   return {
     query: toQuery(opening, afterRevision, throughRevision),
@@ -282,15 +244,7 @@ function createPendingResumption(
     conclude: (events = NO_EVENTS, gapEvents = NO_EVENTS) => {
       onGapCounted?.(gapEvents);
       const verdict = opening.scope === undefined ? notJudged("its keys are too long for the journal") : decide(events);
-      return {
-        watch: opening,
-        endedMs: end.atMs,
-        earliestReopenMs: end.earliestReopenMs,
-        fault: end.faultIndex,
-        resumedMs,
-        verdict,
-        events,
-      };
+      return { watch: opening, endedMs: end.atMs, fault: end.faultIndex, verdict };
     },
   };
 }

@@ -46,7 +46,7 @@ export class UserGroups {
       // A later page starts in the middle of the listed range. Assume that the earlier pages covered the watched keys before that point.
       const scopeReadSoFar = isLaterEtcdPage ? { ...readScope, start: watchedScope.start } : readScope;
       const isComplete = !isPartial && covers(scopeReadSoFar, watchedScope);
-      group.recordRead({ atMs: event.atMs, revision, ...(!isComplete && { isPartial: true }) });
+      group.reads.add({ atMs: event.atMs, revision, ...(!isComplete && { isPartial: true }) });
     }
   }
 

@@ -50,8 +50,6 @@ export interface WatchTermination {
    * only later that its client has disconnected.
    */
   readonly earliestReopenMs: number;
-  /** True if the client closed the watch while no fault held back its events. */
-  readonly isVoluntary: boolean;
 }
 
 /** An event, with the time for which a watch waited for it. */
@@ -98,7 +96,7 @@ export class Watch {
    * keys again. The checker sets this on a successor.
    */
   priorCaughtUpRevision = 0;
-  /** The newest revision that any watch of the same user, software and keys had been sent when this one was opened. */
+  /** The newest revision that any watch of the same user and keys had been sent when this one was opened. */
   newestSentInGroup = 0;
   /** Maps each fault's index to the event that took longest from its commit to its delivery during that fault. */
   readonly lateEventsByFault = new Map<number, LateEvent>();
@@ -154,9 +152,8 @@ export class Watch {
 
 export type EndedWatch = Watch & { readonly end: WatchTermination };
 
-/** Returns whether the server ended the watch because of a fault, so that the client has to reopen it. */
-export const isEndedByFault = ({ end }: EndedWatch): boolean =>
-  end.how === "killed" || (end.faultIndex !== undefined && end.how !== "by the client");
+/** Returns whether a fault ended the watch, or held back its events until its client closed it. */
+export const isEndedByFault = ({ end }: EndedWatch): boolean => end.how === "killed" || end.faultIndex !== undefined;
 
 /** Returns whether the server refused the watch, because the history at its start is gone. */
 export const isRefused = ({ end, opening, firstEvent }: EndedWatch): boolean =>

@@ -12,10 +12,10 @@ import { FaultInjectingWatchStream } from "./watch.ts";
  */
 export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
   const { api, injector } = deps;
-  const tokens = new ExpiredTokens(injector);
+  const tokens = new ExpiredTokens(injector, deps.instance);
   const calls = new FaultInjectingCalls(deps, tokens);
   // The outcome of each observed call is reported to the injector, to measure errors and outages as clients see them.
-  const responses = new ResponseReporter(injector, deps.instance === undefined);
+  const responses = new ResponseReporter(injector, deps.instance);
   const keepAlives = new KeepAliveStreams(deps);
   const trackOpening = <T>(context: CallContext, open: () => T): T =>
     responses.trackStreamOpening(() => ({ user: identifyUser(deps, context), context }), open);

@@ -17,7 +17,14 @@ import {
   type WithHeader,
 } from "../../store/etcd/api/index.ts";
 import { type ActiveFault, type Injector, OBJECTS_PER_EVENT_MAX } from "../injector/index.ts";
-import { ANONYMOUS_USER, type FaultKind, type ObjectVersion, type RequestAttributes, toInstanceUser } from "../table/index.ts";
+import {
+  ANONYMOUS_USER,
+  COMMAND_INSTANCE,
+  type FaultKind,
+  type ObjectVersion,
+  type RequestAttributes,
+  toInstanceUser,
+} from "../table/index.ts";
 import {
   describeReadRange,
   describeStoreCall,
@@ -68,7 +75,8 @@ const UNIDENTIFIED_USER = "";
 /** Returns the user of a call's token or certificate, if that can be determined without waiting. */
 export function identifyUser(deps: StoreFaultDependencies, context: CallContext): string {
   const user = authenticate(deps, context);
-  return !deps.instance ? user : toInstanceUser(deps.instance, user === ANONYMOUS_USER ? undefined : user);
+  const { instance = COMMAND_INSTANCE } = deps;
+  return instance === COMMAND_INSTANCE ? user : toInstanceUser(instance, user === ANONYMOUS_USER ? undefined : user);
 }
 
 function authenticate({ authenticator, defaultUser = ANONYMOUS_USER }: StoreFaultDependencies, context: CallContext): string {
@@ -113,7 +121,7 @@ export class FaultInjectingCalls {
   }
 
   async range(user: string, context: CallContext, request: RangeRequest): ReturnType<EtcdApi["range"]> {
-    const attributes = describeStoreCall({ user, context }, "range", formatRange(request));
+    const attributes = describeStoreCall({ user, context, instance: this.#deps.instance }, "range", formatRange(request));
     await this.#injectBeforeRead(attributes, context, request);
     const result = await this.#deps.api.range({ ...context, needsKeyValues: true }, request);
     this.#recordRead(attributes, request, result, result.kvs.slice(0, OBJECTS_PER_EVENT_MAX).map(toObjectVersion));
@@ -122,7 +130,7 @@ export class FaultInjectingCalls {
 
   /** A streamed range counts as one read, which is complete when the last chunk brings the header. */
   async *rangeStream(user: string, context: CallContext, request: RangeRequest): ReturnType<EtcdApi["rangeStream"]> {
-    const attributes = describeStoreCall({ user, context }, "range", formatRange(request));
+    const attributes = describeStoreCall({ user, context, instance: this.#deps.instance }, "range", formatRange(request));
     await this.#injectBeforeRead(attributes, context, request);
     const shown: ObjectVersion[] = [];
     for await (const chunk of this.#deps.api.rangeStream({ ...context, needsKeyValues: true }, request)) {
@@ -172,7 +180,7 @@ export class FaultInjectingCalls {
     const writtenRange = findFirstWrittenRange(request);
     const isReadOnly = writtenRange === undefined;
     const verb = request.kind === "deleteRange" ? "delete" : request.kind;
-    const attributes = describeStoreCall({ user, context }, verb, writtenRange && formatRange(writtenRange));
+    const attributes = describeStoreCall({ user, context, instance: this.#deps.instance }, verb, writtenRange && formatRange(writtenRange));
 
     const result = await this.#injectBeforeWrite(attributes, context, request, isReadOnly)
       .then(execute)
@@ -208,7 +216,7 @@ export class FaultInjectingCalls {
     const { revision } = result.header;
     for (const [range, rangeResult] of listReadRanges(request, result)) {
       const coverage = rangeResult && describeReadRange(range, rangeResult, revision);
-      this.#deps.injector.record(describeStoreCall({ user, context }, "txn", formatRange(range)), {
+      this.#deps.injector.record(describeStoreCall({ user, context, instance: this.#deps.instance }, "txn", formatRange(range)), {
         kind: "read",
         shown: [],
         revision,
@@ -218,7 +226,7 @@ export class FaultInjectingCalls {
   }
 
   async grant(user: string, context: CallContext, request: Parameters<EtcdApi["leaseGrant"]>[1]): ReturnType<EtcdApi["leaseGrant"]> {
-    const attributes = describeStoreCall({ user, context }, "grant");
+    const attributes = describeStoreCall({ user, context, instance: this.#deps.instance }, "grant");
     await this.#injectTokenAndLeaderFaults(attributes, context);
     const result = await this.#deps.api.leaseGrant(context, request);
     this.#deps.injector.record(attributes, { kind: "lease granted", lease: hexId(result.id), ttlSeconds: result.ttl });
@@ -227,7 +235,7 @@ export class FaultInjectingCalls {
 
   async renew(user: string, context: CallContext, id: LeaseId): ReturnType<EtcdApi["leaseKeepAlive"]> {
     const { api, injector } = this.#deps;
-    const attributes = describeStoreCall({ user, context }, "renew");
+    const attributes = describeStoreCall({ user, context, instance: this.#deps.instance }, "renew");
     injector.record(attributes, { kind: "lease renewal", lease: hexId(id) });
     await this.#injectNoLeader(attributes, context);
     const activeFault = injector.take("renewal", attributes);
@@ -241,7 +249,7 @@ export class FaultInjectingCalls {
   }
 
   async revoke(user: string, context: CallContext, id: LeaseId): ReturnType<EtcdApi["leaseRevoke"]> {
-    const attributes = describeStoreCall({ user, context }, "revoke");
+    const attributes = describeStoreCall({ user, context, instance: this.#deps.instance }, "revoke");
     this.#deps.injector.onNote?.(attributes, { kind: "lease revocation", lease: hexId(id) });
     await this.#injectTokenAndLeaderFaults(attributes, context);
     return this.#deps.api.leaseRevoke(context, id);

@@ -21,7 +21,7 @@ export class KeepAliveStreams {
   /** If the client requires a leader, a `no-leader` fault rejects or ends the stream. */
   open(context: CallContext, end: (error: Error) => void): { stop(): void } {
     const { api, injector } = this.#deps;
-    const attributes = describeStoreCall({ user: identifyUser(this.#deps, context), context }, "renew");
+    const attributes = describeStoreCall({ user: identifyUser(this.#deps, context), context, instance: this.#deps.instance }, "renew");
     if (context.requireLeader && takeNoLeaderFault(injector, attributes)) throw new EtcdError("noLeader");
 
     const stream: KeepAliveStream = { leases: new Set(), hasFailed: false };

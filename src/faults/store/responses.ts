@@ -12,11 +12,10 @@ type CallType = "read" | "write" | "renew";
  */
 export class ResponseReporter {
   readonly #injector: Injector;
-  readonly #isDirect: boolean;
+  readonly #instance: string | undefined;
 
-  /** `isDirect` says that the calls arrive at a master's usual ports, and so have not passed the relay. */
-  constructor(injector: Injector, isDirect = false) {
-    this.#isDirect = isDirect;
+  constructor(injector: Injector, instance: string | undefined) {
+    this.#instance = instance;
     this.#injector = injector;
   }
 
@@ -53,13 +52,8 @@ export class ResponseReporter {
     const { signal } = caller.context;
     return (error) => {
       const isError = error !== undefined && isServerError(error);
-      // The keys of a failed call distinguish its retries from the client's other calls.
-      const resource = isError && range !== undefined ? formatRange(range) : "";
-      this.#injector.onNote?.(describeStoreCall(caller, type, resource), {
-        kind: "call",
-        isError,
-        ...(this.#isDirect && { isDirect: true }),
-      });
+      const attributes = describeStoreCall({ ...caller, instance: this.#instance }, type, range && formatRange(range));
+      this.#injector.onNote?.(attributes, { kind: "call", isError });
       if (!signal?.aborted && !isCheckUser(caller.user))
         this.#injector.onResponse?.({ kind: "response", isWrite: type === "write", isError });
     };

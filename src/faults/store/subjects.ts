@@ -65,16 +65,18 @@ export function describeReadRange(
 export interface StoreCaller {
   readonly user: string;
   readonly context: CallContext;
+  readonly instance?: string | undefined;
 }
 
 /** Describes an etcd call. `side` distinguishes it from a request to the Kubernetes API. `resource` is the formatted key or range. */
-export const describeStoreCall = ({ user, context }: StoreCaller, verb: string, resource = ""): RequestAttributes => ({
+export const describeStoreCall = ({ user, context, instance }: StoreCaller, verb: string, resource = ""): RequestAttributes => ({
   side: "store",
   user,
   verb,
   resource,
   subresource: "",
   name: "",
+  ...(instance !== undefined && { instance }),
   ...(context.userAgent && { agent: context.userAgent.slice(0, AGENT_CHARS_MAX) }),
 });
 

@@ -9,10 +9,12 @@ import { describeStoreCall } from "./subjects.ts";
  */
 export class ExpiredTokens {
   readonly #injector: Injector;
+  readonly #instance: string | undefined;
   readonly #expired = new Set<string>();
   #lastToken: string | undefined;
 
-  constructor(injector: Injector) {
+  constructor(injector: Injector, instance: string | undefined) {
+    this.#instance = instance;
     this.#injector = injector;
   }
 
@@ -24,7 +26,7 @@ export class ExpiredTokens {
     const { token } = context;
     if (token === undefined) return false;
     if (this.#expired.has(token)) return true;
-    const requestAttributes = describeStoreCall({ user, context }, "authenticate");
+    const requestAttributes = describeStoreCall({ user, context, instance: this.#instance }, "authenticate");
     if (token !== this.#lastToken) this.#injector.record(requestAttributes, { kind: "new token" });
     this.#lastToken = token;
     // `take` returns the matching fault, if any, and counts it as used.

@@ -82,7 +82,7 @@ export class FaultInjectingWatchStream implements WatchStream {
   constructor(deps: StoreFaultDependencies, context: CallContext, sink: WatchSink) {
     const { api, injector } = deps;
     this.#deps = deps;
-    this.#caller = { user: identifyUser(deps, context), context };
+    this.#caller = { user: identifyUser(deps, context), context, instance: deps.instance };
     this.#sink = sink;
 
     // The `no-leader` fault imitates an etcd member without a leader, which rejects streams that require one.

@@ -31,8 +31,10 @@ export interface RequestAttributes {
   readonly name: string;
   /** True if the cluster itself made the call (a control-plane process or a node, acting as any user), rather than an outside client. */
   readonly isOwn?: true;
-  /** @internal The User-Agent, by which `run --chaos` tells apart the clients of one user. */
+  /** @internal The User-Agent lets `run --chaos` word its advice for the client's library. */
   readonly agent?: string;
+  /** @internal The call came through the port that `run --chaos` gave to this instance. */
+  readonly instance?: string | undefined;
 }
 
 /** A fault that targets the calls of one user. `target`, `verb`, `subresource` and `name` narrow down which calls it hits. */
@@ -40,8 +42,8 @@ export interface ClientFault {
   readonly kind: FaultKind;
   readonly side: Side;
   readonly user: string;
-  /** @internal Only calls with this User-Agent are hit. */
-  readonly agent?: string;
+  /** @internal The fault hits the calls of this instance of `run --chaos`, whatever their user is. */
+  readonly instance?: string;
   /** A resource or, in the store, a key prefix. */
   readonly target?: string;
   readonly verb?: string;
@@ -74,10 +76,9 @@ export function isSameResource(side: Side, one: string, other: string): boolean 
 /** Returns whether the call matches all filters of the fault. */
 export function matchesRequest(fault: Omit<ClientFault, "kind">, request: RequestAttributes): boolean {
   const { side, user, target, verb, subresource, name } = fault;
-  if (side !== request.side || user !== request.user) return false;
+  if (side !== request.side || (fault.instance === undefined ? user !== request.user : fault.instance !== request.instance)) return false;
   return (
     (target === undefined || matchesTarget(side, target, request.resource)) &&
-    matchesIfSet(fault.agent, request.agent ?? "") &&
     matchesIfSet(verb, request.verb) &&
     matchesIfSet(subresource, request.subresource) &&
     matchesIfSet(name, request.name)

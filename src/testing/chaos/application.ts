@@ -34,6 +34,8 @@ export interface ApplicationOptions {
   readonly patienceMs: number;
   /** The run ends when each fault was tried. Until then, a replica that exits is started again. */
   readonly endsWhenCovered: boolean;
+  /** The command is a test suite, whose exit code is its check. */
+  readonly isTestSuite: boolean;
   /** The replicas' standard output goes to this file descriptor. */
   readonly stdout: number;
   readonly cleanup: Cleanup;
@@ -58,11 +60,12 @@ export interface Restart {
 export interface ApplicationSummary {
   readonly end: ApplicationEnd;
   readonly replicas: number;
-  /** These are the instances of all replicas. */
-  readonly instances: readonly string[];
+  readonly hasLoad: boolean;
   readonly hooks: readonly Hook["flag"][];
   /** The hooks passed after this many faults. */
   readonly checkedFaults: number;
+  /** They last passed at this time, or it is 0. */
+  readonly lastCheckMs: number;
   readonly restarts: readonly Restart[];
   /**
    * This counts the runs of `--always`. One that ended with neither 0 nor 1 was not judged. `passedFaults` has the indexes of the faults
@@ -70,6 +73,7 @@ export interface ApplicationSummary {
    */
   readonly always?: {
     readonly passed: number;
+    readonly lastPassMs: number;
     readonly passedFaults: readonly number[];
     readonly notJudged: number;
     readonly lastNotJudged?: HookFailure;
@@ -83,8 +87,8 @@ export class Application {
   /** While a hook runs, this says so. */
   awaitedHook: string | undefined;
   onRestart: ((instance: string) => void) | undefined;
-  /** This is called when a replica has ended before the run, and its child processes are gone. */
-  onExit: ((instance: string) => void) | undefined;
+  /** This is called when a replica has ended before the run, and its child processes are gone. `errorCode` is 0 if a fault ended it. */
+  onExit: ((instance: string, errorCode: number) => void) | undefined;
   /** This is awaited when the load has ended with 0, while the services still run. */
   afterLoad: (() => Promise<void>) | undefined;
   isSettingUp = false;
@@ -94,11 +98,17 @@ export class Application {
   readonly #restarts: Restart[] = [];
   readonly #supervisors: Promise<number>[] = [];
   readonly #faults: string[] = [];
-  readonly #always: { passed: number; notJudged: number; lastNotJudged?: HookFailure } = { passed: 0, notJudged: 0 };
+  readonly #always: { passed: number; lastPassMs: number; notJudged: number; lastNotJudged?: HookFailure } = {
+    passed: 0,
+    lastPassMs: 0,
+    notJudged: 0,
+  };
   readonly #alwaysPassedFaults = new Set<number>();
   #alwaysRun: Promise<void> | undefined;
   #lastCheck: Promise<void> = Promise.resolve();
   #restartsBeforeFault = 0;
+  #lastCheckMs = 0;
+  #isLastRound = false;
   /** This is undefined until the hooks have passed for the first time. */
   #checkedFaults: number | undefined;
   /** This is set while a hook that has failed is being repeated. */
@@ -141,7 +151,7 @@ export class Application {
     const process = new SupervisedProcess(load, this.#options);
     const run = async (): Promise<number> => {
       const code = (await this.#trySpawn(process)) ? await this.#supervise(process) : 0;
-      if (!this.#ending.signal.aborted) await this.afterLoad?.();
+      if (!this.#ending.signal.aborted && !this.#isLastRound) await this.afterLoad?.();
       this.end(this.#judgeCleanExit());
       return code;
     };
@@ -163,6 +173,14 @@ export class Application {
     this.#ending.abort(end);
   }
 
+  /** Ends the run once each fault was tried. A test suite first runs to its end, because its exit code counts. */
+  async finishCoverage(): Promise<void> {
+    this.#isLastRound = true;
+    if (!this.#options.isTestSuite) this.end({ kind: "covered" });
+    this.awaitedHook = "the test suite to end";
+    await this.ended;
+  }
+
   beginFault(name: string): void {
     this.#faults.push(name);
     this.#restartsBeforeFault = this.#restarts.length;
@@ -173,7 +191,9 @@ export class Application {
     // Two runs at a time would stop each other's processes.
     this.#lastCheck = this.#lastCheck.then(async () => {
       const faultCount = this.#faults.length;
-      if (await this.#runHooks(this.#options.hooks)) this.#checkedFaults = faultCount;
+      if (!(await this.#runHooks(this.#options.hooks))) return;
+      this.#checkedFaults = faultCount;
+      this.#lastCheckMs = Date.now();
     });
     return this.#lastCheck;
   }
@@ -230,7 +250,8 @@ export class Application {
         return this.end({ kind: "failed", fault: this.#faults.at(-1) ?? NO_FAULT, text: failure.text, output: failure.output });
       this.#always[failure === undefined ? "passed" : "notJudged"]++;
       if (failure !== undefined) this.#always.lastNotJudged = failure;
-      else if (faultIndex >= 0) this.#alwaysPassedFaults.add(faultIndex);
+      else this.#always.lastPassMs = Date.now();
+      if (failure === undefined && faultIndex >= 0) this.#alwaysPassedFaults.add(faultIndex);
       await pause;
     }
   }
@@ -245,7 +266,8 @@ export class Application {
     return {
       end,
       replicas: processes.length,
-      instances: processes.map(({ instance }) => instance),
+      hasLoad: this.hasLoad,
+      lastCheckMs: this.#lastCheckMs,
       hooks: flags,
       checkedFaults: this.#checkedFaults ?? 0,
       restarts: this.#restarts,
@@ -256,7 +278,7 @@ export class Application {
   /** A hook that is still failing might have passed within its patience, so the run has neither passed nor failed. */
   #judgeCleanExit(): ApplicationEnd {
     const isUnchecked = this.#options.hooks.length > 0 && (this.#checkedFaults === undefined || this.#hookFailure !== undefined);
-    if (!isUnchecked) return { kind: "exited", code: 0 };
+    if (!isUnchecked) return this.#isLastRound ? { kind: "covered" } : { kind: "exited", code: 0 };
     const fault = this.#faults.at(-1);
     const when = fault === undefined ? "before the first fault" : `after ${fault}`;
     return { kind: "no verdict", text: `the command exited without a passed check ${when}`, output: this.#hookFailure?.output ?? "" };
@@ -289,11 +311,13 @@ export class Application {
     for (;;) {
       await Promise.race([process.waitForExit(), this.ended]);
       const [fault, wasTakenDown] = [this.#faults.at(-1), process.released !== undefined];
-      const mayRestart = (this.endsWhenCovered || service !== undefined || wasTakenDown) && !signal.aborted;
+      const hasExitedByItself = !signal.aborted;
       const code = await process.stop();
-      // The command beside services is their test, so a restart would hide its failure.
-      const shouldRestart = mayRestart && (isJudged || code === 0);
-      if (!signal.aborted && isJudged) this.onExit?.(instance);
+      // A restart would hide the failure of a test. The command beside services is their test.
+      const isTest = !isJudged || (this.#options.isTestSuite && service === undefined);
+      const mayRestart = service !== undefined || (this.endsWhenCovered && !(isTest && (code !== 0 || this.#isLastRound)));
+      const shouldRestart = hasExitedByItself && (mayRestart || wasTakenDown);
+      if (!signal.aborted && isJudged) this.onExit?.(instance, wasTakenDown || !shouldRestart ? 0 : code);
       // The other replicas may be servers, which would hide this failure by never ending.
       if (!shouldRestart && code !== 0) this.end({ kind: "exited", code });
       if (!shouldRestart) return code;

@@ -9,19 +9,20 @@ import {
   toFlagName,
   WriteAudit,
 } from "../../faults/chaos/index.ts";
-import { type JournalEntry, JournalReader } from "../../faults/journal/index.ts";
+import { JournalReader } from "../../faults/journal/index.ts";
+import { COMMAND_INSTANCE } from "../../faults/table/index.ts";
 import { seededRandom } from "../../lib/base/index.ts";
 import type { RelayProcess } from "../relay/index.ts";
 import type { Application, ApplicationSummary } from "./application.ts";
-import { ClientStats, type ClientSummary } from "./client.ts";
+import { type ClientSummary, Judges } from "./judges.ts";
 import { followLeader, type LeaderChange } from "./leaders.ts";
 import { ClusterMasters } from "./masters.ts";
-import { announceWaits, formatRemaining } from "./progress.ts";
-import { RelayedCalls, type RelaySummary } from "./relayed.ts";
+import { announceWaits, formatPlan, formatRemaining } from "./progress.ts";
+import type { RelaySummary } from "./relayed.ts";
 import { Scenario } from "./scenario.ts";
 import { MEAN_INTERVAL_MS, Schedule } from "./schedule.ts";
 import { ApplicationFaults } from "./services.ts";
-import { createStage, pollLeases, type StageOptions } from "./stage.ts";
+import { createStage, probeQuorum, type StageOptions } from "./stage.ts";
 
 // Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters (control-plane processes) while the
 // user's command runs. The masters record client activity in journal files. From these, the run checks that no
@@ -55,12 +56,14 @@ export interface ChaosOptions {
   readonly onRefusal: (reason: string) => void;
   /** This is set if the command runs with services, with replicas, with checks, or until each fault was tried. */
   readonly application: Application | undefined;
-  /** Each process of the application has addresses of its own, so a fault can aim at it. */
-  readonly hasOwnIdentities: boolean;
+  /** These are the services, the replicas, or the lone command. */
+  readonly instances: readonly string[];
+  /** This gets the number of faults and their duration, before the command starts. */
+  readonly announcePlan: (text: string) => void;
   /** This is called once the run can record the faults that the command injects. */
   readonly startCommand: () => Promise<void>;
   /** Resolves when the command under test has exited. */
-  readonly commandExited: Promise<unknown>;
+  readonly commandExited: Promise<{ readonly isCutShort: boolean }>;
   /** Resolves if the user interrupts the final check. */
   readonly interrupted: Promise<unknown>;
 }
@@ -87,49 +90,53 @@ export interface ChaosReport {
 
 /** Everything that a run collects, and the means to wait for it. */
 function createObservers(options: ChaosOptions, signal: AbortSignal) {
-  const { dataDir, journalDir, relay, maxWaitMs, application } = options;
+  const { dataDir, journalDir, relay, maxWaitMs, application, instances } = options;
   const masters = new ClusterMasters(dataDir, (leaving) => relay.sync(leaving));
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
   const reader = new JournalReader(journalDir);
   const faults: FaultRecord[] = [];
-  const clientStats = new ClientStats(faults, masters.matchingEvents.bind(masters), masters.findWriter.bind(masters));
-  const relayed = new RelayedCalls(faults, clientStats.observer, maxWaitMs);
-  clientStats.onCall = (client) => relayed.addJournalClient(client);
+  const countEvents = masters.matchingEvents.bind(masters);
+  const judges = new Judges({ instances, faults, maxWaitMs, countEvents, findMaster: masters.findWriter.bind(masters) });
   const refusals = new Set<string>();
   relay.onBatch = (batch) => {
     for (const reason of batch.refusals) if (!refusals.has(reason) && refusals.add(reason)) options.onRefusal(reason);
-    relayed.addBatch(batch);
+    judges.add({ kind: "batch", batch });
   };
-  if (application) application.onRestart = (instance) => clientStats.addRestart(instance);
-  if (application) application.onExit = (instance) => clientStats.observer.addExit(instance, Date.now());
-  const services = new ApplicationFaults(options.hasOwnIdentities ? (application?.processes ?? []) : [], relay);
-  clientStats.cuts = services.cuts;
+  if (application) application.onRestart = (instance) => judges.add({ kind: "restart", instance, atMs: Date.now() });
+  if (application) application.onExit = (instance, errorCode) => judges.add({ kind: "exit", instance, errorCode, atMs: Date.now() });
+  const victims = instances.includes(COMMAND_INSTANCE) ? [] : (application?.processes ?? []);
+  const services = new ApplicationFaults(victims, relay, judges.add);
 
   /** Returns whether the journals have been read up to that time. */
   const readJournals = (beforeMs: number): boolean => {
-    for (const entry of reader.read(beforeMs)) addEntry(entry, clientStats, audit);
+    for (const entry of reader.read(beforeMs)) {
+      judges.add({ kind: "entry", entry });
+      // The audit needs each change together with its resource and the API through which it was made (`side`): Kubernetes' or etcd's.
+      if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
+    }
     return reader.readUntilMs >= beforeMs;
   };
-  const wait = (ms: number): Promise<void> => sleep(ms, undefined, { signal }).catch(() => {});
-  const stage: StageOptions = {
-    masters,
-    services,
-    observer: clientStats.observer,
-    signal,
-    wait,
-    readUntilMs: () => reader.readUntilMs,
-    waits: new Set(),
-  };
-  return { masters, audit, reader, faults, clientStats, relayed, stage, readJournals };
+  const stage: StageOptions = { masters, services, judges, ...waitUnless(signal), readUntilMs: () => reader.readUntilMs, waits: new Set() };
+  return { masters, audit, reader, faults, judges, stage, readJournals };
 }
 
+const waitUnless = (signal: AbortSignal): Pick<StageOptions, "signal" | "wait"> => ({
+  signal,
+  wait: (ms) => sleep(ms, undefined, { signal }).catch(() => {}),
+});
+
 /** As in Jepsen, the nemesis injects the faults, one at a time. */
-function createNemesis(options: ChaosOptions, { masters, audit, faults, clientStats, relayed, stage }: ReturnType<typeof createObservers>) {
-  const { seed, faultNames, victims, announce } = options;
-  const onFault = (name: string): void => announce?.(`${toFlagName(name)} (${formatRemaining(nemesis.remaining)})`);
-  const lastServedMs = (): number => Math.max(relayed.lastAnsweredMs, clientStats.counts.lastEventMs);
-  const schedule = new Schedule({ ...options, stage, clientStats, faults, onFault, lastServedMs });
-  const attacks = createAttacks(faultNames, createStage(stage), victims);
+function createNemesis(options: ChaosOptions, { masters, audit, faults, judges, stage }: ReturnType<typeof createObservers>) {
+  const { seed, faultNames, victims, announce, application } = options;
+  const countRemaining = (): number | undefined => (attacks.length === 0 || nemesis.remaining === 0 ? undefined : nemesis.remaining);
+  const onFault = (name: string): void =>
+    announce?.(`${toFlagName(name)}${countRemaining() ? ` (${formatRemaining(nemesis.remaining)})` : ""}`);
+  // The end of the load ends the faults, while the services still run and are still observed.
+  const loadEnd = new AbortController();
+  const faultStage = { ...stage, ...waitUnless(AbortSignal.any([stage.signal, loadEnd.signal])) };
+  setMaxListeners(0, faultStage.signal);
+  const schedule = new Schedule({ ...options, stage, faults, onFault });
+  const attacks = createAttacks(faultNames, createStage(faultStage), victims);
   const scenario = createScenario(options, { masters, faults, stage }, schedule);
   const nemesis: Nemesis = new Nemesis({
     masters,
@@ -140,7 +147,7 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
     baseFaultMs: BASE_FAULT_MS,
     meanIntervalMs: MEAN_INTERVAL_MS,
     nowMs: Date.now,
-    wait: stage.wait,
+    wait: faultStage.wait,
     beforeFault: async () => {
       await schedule.waitForStart();
       // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
@@ -148,12 +155,11 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
       await audit.check();
       // Watches can be paired only once the journals have been read beyond the last fault.
       const hasReadLastFault = stage.readUntilMs() >= (faults.at(-1)?.healedMs ?? 0);
-      if (!stage.signal.aborted && hasReadLastFault) await clientStats.evaluateWatches(stage.readUntilMs());
+      if (!stage.signal.aborted && hasReadLastFault) await judges.evaluateWatches(stage.readUntilMs());
     },
   });
   const describeWait = (): string | undefined =>
-    [...stage.waits].at(-1)?.() ?? options.application?.awaitedHook ?? describeDefaultWait(faults.at(-1));
-  const countRemaining = (): number | undefined => (attacks.length === 0 ? undefined : nemesis.remaining);
+    [...stage.waits].at(-1)?.() ?? application?.awaitedHook ?? describeDefaultWait(faults.at(-1));
   const notices = new AbortController();
   if (announce) void announceWaits({ faults, countRemaining, describeWait }, announce, AbortSignal.any([stage.signal, notices.signal]));
   /** The run no longer waits for anything then, although its last fault may never have healed. */
@@ -161,7 +167,15 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
     notices.abort();
     announce?.(text);
   };
-  return { nemesis, attacks, scenario, schedule, announceFailure };
+  const finishAfterLoad = async (nemesisRun: Promise<unknown>): Promise<void> => {
+    nemesis.stop();
+    loadEnd.abort();
+    await nemesisRun;
+    // The final check reports a failed repair.
+    await settleScenario(scenario, masters).catch(() => {});
+    await schedule.awaitReturns();
+  };
+  return { nemesis, attacks, scenario, schedule, announceFailure, finishAfterLoad };
 }
 
 async function settleScenario(scenario: Scenario, masters: ClusterMasters): Promise<void> {
@@ -175,13 +189,12 @@ function createScenario(
   { masters, faults, stage }: Pick<ReturnType<typeof createObservers>, "masters" | "faults" | "stage">,
   schedule: Schedule,
 ): Scenario {
-  const isAlone = faultNames.length === 0;
-  const scenario = new Scenario({
+  return new Scenario({
     stage: createStage(stage),
     masters,
     faults,
     application,
-    isAlone,
+    isAlone: faultNames.length === 0,
     // A command without checks decides by itself when its faults begin.
     waitForStart: async () => (application?.hasHooks || application?.hasLoad ? schedule.waitForStart() : undefined),
     onFault: (name) => {
@@ -189,9 +202,6 @@ function createScenario(
       application?.beginFault(toFlagName(name));
     },
   });
-  // The services still run, so a fault that the command has left in force can be repaired and judged. The final check reports a failed repair.
-  if (application && isAlone) application.afterLoad = () => settleScenario(scenario, masters).catch(() => {});
-  return scenario;
 }
 
 async function followJournals(read: (beforeMs: number) => boolean, { signal, wait }: StageOptions): Promise<void> {
@@ -208,14 +218,16 @@ function describeDefaultWait(fault: FaultRecord | undefined): string | undefined
 /** Resolves when the command has exited. `nemesisRun` may still be healing its last fault then. */
 async function playFaults(options: ChaosOptions, observers: ReturnType<typeof createObservers>, stopping: AbortController) {
   const { application } = options;
-  const { stage, readJournals } = observers;
-  const { nemesis, attacks, scenario, schedule, announceFailure } = createNemesis(options, observers);
+  const { stage, judges, readJournals } = observers;
+  const { nemesis, attacks, scenario, schedule, announceFailure, finishAfterLoad } = createNemesis(options, observers);
   const masterProblems: string[] = [];
   const leaders: LeaderChange[] = [];
   const commands = await scenario.listen(options.dataDir);
   let nemesisRun: Promise<unknown> = Promise.resolve();
   try {
     void followJournals(readJournals, stage);
+    if (attacks.length > 0) options.announcePlan(formatPlan(nemesis.plan, application?.endsWhenCovered === true));
+    if (application) application.afterLoad = () => finishAfterLoad(nemesisRun);
     await options.startCommand();
     const startMs = Date.now();
     if (attacks.length > 0)
@@ -226,10 +238,13 @@ async function playFaults(options: ChaosOptions, observers: ReturnType<typeof cr
       });
     if (application?.endsWhenCovered) void nemesisRun.then(() => application.end(FAULTS_STOPPED));
     if (application?.hasLoad || (application && attacks.length === 0)) void schedule.waitForStart();
-    void pollLeases(stage);
+    void probeQuorum(stage);
     if (options.followsLeader) void followLeader(stage, leaders);
-    await options.commandExited;
-    return { nemesis, attacks, scenario, nemesisRun, masterProblems, leaders, startMs, endMs: Date.now() };
+    const { isCutShort } = await options.commandExited;
+    const endMs = Date.now();
+    if (application === undefined) judges.add({ kind: "exit", instance: COMMAND_INSTANCE, errorCode: 0, atMs: endMs });
+    judges.add({ kind: "end", atMs: endMs, isCutShort });
+    return { nemesis, attacks, scenario, nemesisRun, masterProblems, leaders, startMs, endMs };
   } finally {
     nemesis.stop();
     stopping.abort();
@@ -245,7 +260,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   // Each client under attack has a wait of its own.
   setMaxListeners(0, stopping.signal);
   const observers = createObservers(options, stopping.signal);
-  const { masters, audit, reader, faults, clientStats, relayed, readJournals } = observers;
+  const { masters, audit, reader, faults, judges, readJournals } = observers;
   readJournals(Date.now());
   const { nemesis, attacks, scenario, nemesisRun, masterProblems, leaders, startMs, endMs } = await playFaults(
     options,
@@ -255,42 +270,23 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
 
   while (!readJournals(Number.POSITIVE_INFINITY));
   await relay.sync();
-  if (relay.hasFailed) relayed.addProblem("the relay's process ended, which also cut the command's connections");
-  relayed.finish(endMs);
+  if (relay.hasFailed) judges.addRelayProblem("the relay's process ended, which also cut the command's connections");
 
   const runFinalCheck = async (): Promise<void> => {
     await Promise.all([nemesisRun, scenario.concluded]);
     if (masterProblems.length === 0) await masters.heal().catch((error: Error) => masterProblems.push(error.message));
     await audit.check();
-    await clientStats.evaluateRemainingWatches(endMs);
+    await judges.finishWatches(endMs);
   };
   const wasInterrupted = await Promise.race([runFinalCheck().then(() => false), interrupted.then(() => true)]);
   const skippedChecks = wasInterrupted ? ["the last check was interrupted"] : [];
   masters.stopHealing();
-  clientStats.finish(endMs);
-  addLateEvents(observers);
   if (masters.exitedUnexpectedly.size > 0)
     masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
 
   const auditResult = { ...audit.result, rounds: audit.rounds, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
-  const { summary } = relayed;
-  const client = { ...clientStats.summary, refusals: [...new Set([...clientStats.summary.refusals, ...summary.refusals])] };
-  const results = { masterProblems, journalProblem: reader.problem, client, relay: summary, audit: auditResult };
+  const results = { masterProblems, journalProblem: reader.problem, ...judges.conclude(endMs), audit: auditResult };
   const coverage = Object.fromEntries(attacks.map(({ name }) => [toFlagName(name), nemesis.coverageOf(name)]));
   const progress = { coverage, application: await application?.summarize() };
   return { seed, startMs, endMs, faults, masters: masters.names, leaders, ...results, ...progress };
-}
-
-function addLateEvents({ faults, masters, clientStats, relayed }: ReturnType<typeof createObservers>): void {
-  const { lateEventsByFault } = clientStats.summary.watches;
-  for (const event of new Set([...lateEventsByFault.values()].flat())) {
-    const spanned = faults.filter((_, index) => lateEventsByFault.get(index)?.includes(event));
-    relayed.addLateEvent(spanned, event, event.journal === undefined ? "" : masters.findWriter(event.journal));
-  }
-}
-
-function addEntry(entry: JournalEntry, clientStats: ClientStats, audit: WriteAudit): void {
-  clientStats.add(entry);
-  // The audit needs each change together with its resource and the API through which it was made (`side`): Kubernetes' or etcd's.
-  if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
 }

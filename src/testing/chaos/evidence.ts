@@ -1,37 +1,63 @@
 import { effectOf, type FaultRecord, LONG_FAULT_NAMES, toFlagName } from "../../faults/chaos/index.ts";
-import { type ClientId, type Finding, formatClient, type Gap } from "../../faults/findings/index.ts";
-import { isReplicaUser, toInstance } from "../../faults/table/index.ts";
+import { type ClientId, type Finding, formatClient, type Gap, nameOf, rowOf } from "../../faults/findings/index.ts";
 import type { CheckFlag, Evidence, FaultEvidence } from "../../faults/verdict/index.ts";
 import { pluralize } from "../../lib/base/words/index.ts";
 import type { ChaosReport } from "./chaos.ts";
 
 // Restates what a run has collected in the terms of `faults/verdict`.
 
-/** A response that comes sooner after a fault's beginning may have been sent before the fault took effect. */
-const EFFECT_MS = 1_000;
 const NAMES_SHOWN_MAX = 5;
-const OWN_ADDRESSES = "let each replica use its own ETCD_ENDPOINTS and KUBECONFIG";
 
-function toFaultEvidence(fault: FaultRecord, index: number, { relay, client, application, endMs }: ChaosReport): FaultEvidence {
-  const { outcome } = fault;
-  const [effect, isLong] = [effectOf(fault), LONG_FAULT_NAMES.includes(fault.name)];
-  const isCutShort = outcome === undefined || (isLong && fault.endMs >= endMs);
-  const servedFromMs = isLong ? fault.endMs : Math.min(fault.endMs, fault.startMs + EFFECT_MS);
-  const wasServed = Math.max(relay.lastAnsweredMs, client.lastEventMs) >= servedFromMs;
-  const passedCheck = application?.hooks.includes("--check") && index < application.checkedFaults;
-  const passedAlways = application?.always?.passedFaults.includes(index);
-  return {
-    name: toFlagName(fault.name),
-    standsFor: outcome?.standsFor,
-    question: effect === "watches" || effect === "renewals" || fault.name === "lost-response" ? "data" : "served",
-    aimsAtWatches: effect === "watches",
-    course: isCutShort ? "cut short" : outcome.hadEffect ? "had effect" : "no effect",
-    whyNot: outcome?.whyNot ?? "",
-    // A fault that waits for its clients to leave a master knows best whether they did.
-    hasReaction: outcome?.isInconclusive === undefined ? wasServed : !outcome.isInconclusive,
-    watches: client.watches.byFault.get(index) ?? { ended: 0, judged: 0 },
-    passedChecks: [...(passedCheck ? (["--check"] as const) : []), ...(passedAlways ? (["--always"] as const) : [])],
+export interface RunEnd {
+  /** This is 0 if the run itself stopped the command. */
+  readonly code: number;
+  readonly wasInterrupted: boolean;
+  readonly isTestSuite: boolean;
+}
+
+/** Maps each check to the time at which it last held. A test suite has held if it ran to its end, and exited with 0. */
+function findLastPasses({ application, endMs }: ChaosReport, { code, isTestSuite }: RunEnd): ReadonlyMap<CheckFlag, number> {
+  const hasSuiteHeld = code === 0 && ["exited", "covered"].includes(application?.end.kind ?? "exited");
+  const passes = new Map<CheckFlag, number>();
+  if (application?.hooks.includes("--check")) passes.set("--check", application.lastCheckMs);
+  if (application?.always) passes.set("--always", application.always.lastPassMs);
+  if (isTestSuite) passes.set("--test-suite", hasSuiteHeld ? endMs : 0);
+  return passes;
+}
+
+function toFaultEvidence(fault: FaultRecord, index: number, report: ChaosReport, hasSuiteHeld: boolean): FaultEvidence {
+  const { client, application, endMs } = report;
+  const { outcome, name } = fault;
+  const isCutShort = outcome === undefined || fault.isCutShort || (LONG_FAULT_NAMES.includes(name) && fault.endMs >= endMs);
+  const whyNotPlayed = isCutShort ? "the command ended during the fault" : (client.breaches[index]?.duringPlay ?? outcome.miss);
+  const passed = {
+    "--check": application?.hooks.includes("--check") && index < application.checkedFaults,
+    "--always": application?.always?.passedFaults.includes(index),
+    "--test-suite": hasSuiteHeld,
   };
+  return {
+    name: toFlagName(name),
+    standsFor: outcome?.standsFor,
+    question: ["watches", "renewals"].includes(effectOf(fault)) || name === "lost-response" ? "data" : "served",
+    course: whyNotPlayed !== undefined ? "not played" : outcome?.hadEffect ? "had effect" : "no effect",
+    whyNot: whyNotPlayed ?? outcome?.whyNot ?? "",
+    services: client.servicesByFault[index] ?? {},
+    passedChecks: (["--check", "--always", "--test-suite"] as const).filter((flag) => passed[flag]),
+  };
+}
+
+/** Nothing is proven while a premise does not hold. Such a finding needs an answer, unless its faults were played again. */
+function withoutBreaches(finding: Finding, { client: { breaches }, faults }: ChaosReport): Finding {
+  const breachOf = (index: number): string | undefined => breaches[index]?.untilNextFault;
+  const breach = finding.faults.map(breachOf).find((text) => text !== undefined);
+  if (breach === undefined) return finding;
+  const sound = finding.faults.filter((index) => breachOf(index) === undefined);
+  if (finding.level !== "failure") return { ...finding, ...(sound.length === 0 && { isInconclusive: true }) };
+  if (sound.length > 0) return { ...finding, faults: sound };
+  const isPlayedAgain = (index: number): boolean => faults.some(({ name }, i) => i > index && name === faults[index]?.name && !breachOf(i));
+  const { exceedsLimit: _, ...rest } = finding;
+  const level = finding.faults.every(isPlayedAgain) ? "observation" : "not judged";
+  return { ...rest, level, isInconclusive: true, text: `${finding.text}, but ${breach}` };
 }
 
 function describeBypassers(clients: readonly ClientId[]): string | undefined {
@@ -42,20 +68,8 @@ function describeBypassers(clients: readonly ClientId[]): string | undefined {
 
 const isPod = ({ user }: ClientId): boolean => user.startsWith("system:serviceaccount:");
 
-/** Lists the replicas that were not seen, and the users whose requests belong to no single replica. */
-function findIdentityGaps({ application, client: { users } }: ChaosReport): Record<"unseen" | "mixed", readonly Gap[]> {
-  if (application === undefined || application.replicas < 2) return { unseen: [], mixed: [] };
-  const toGap = (text: string): Gap => ({ text, fix: OWN_ADDRESSES });
-  return {
-    unseen: application.instances
-      .filter((name) => !users.some((user) => toInstance(user) === name))
-      .map((name) => toGap(`no request of ${name} was seen`)),
-    mixed: users.filter((user) => !isReplicaUser(user)).map((user) => toGap(`${user} may be any replica`)),
-  };
-}
-
 function listSources({ relay, client, audit, journalProblem }: ChaosReport): Evidence["sources"] {
-  const bypassed = describeBypassers(relay.bypassers.filter((bypasser) => !isPod(bypasser)));
+  const bypassed = describeBypassers(client.bypassers.filter((bypasser) => !isPod(bypasser)));
   const toGaps = (texts: readonly string[]): readonly Gap[] => texts.map((text) => ({ text }));
   return {
     relay: {
@@ -66,6 +80,7 @@ function listSources({ relay, client, audit, journalProblem }: ChaosReport): Evi
       ],
     },
     journals: { records: client.requests, problems: toGaps(journalProblem === undefined ? [] : [journalProblem]) },
+    probes: { records: client.probeCount, problems: toGaps(client.hasEndMark ? [] : ["the record of the run has no end"]) },
     history: { records: audit.rounds, problems: toGaps([...audit.uncheckedReasons, ...client.watches.historyProblems]) },
   };
 }
@@ -87,27 +102,38 @@ function listFailedChecks({ application, faults, endMs }: ChaosReport): readonly
   return [{ kind: "check", level: "failure", text, count: 1, atMs: endMs, faults: index < 0 ? [] : [index], details: end.output }];
 }
 
-/** `commandCode` is 0 if the run itself stopped the command. */
-export function collectEvidence(report: ChaosReport, commandCode: number): Evidence {
-  const { application, client, journalProblem } = report;
-  const end = application?.end;
-  const { unseen, mixed } = findIdentityGaps(report);
-  const pods = describeBypassers(report.relay.bypassers.filter(isPod));
-  const checks: readonly CheckFlag[] = [
-    ...(application?.hooks.includes("--check") ? (["--check"] as const) : []),
-    ...(application?.always ? (["--always"] as const) : []),
-  ];
+function listClientFindings(report: ChaosReport, isTestSuite: boolean): readonly Finding[] {
+  const { client, journalProblem, application } = report;
+  // Beside services, the suite's own requests are not judged.
+  const isShownOnly = (finding: Finding): boolean =>
+    isTestSuite && !application?.hasLoad && rowOf(nameOf(finding)).concernsWatches === true && finding.level !== "observation";
   // Incomplete journals cannot prove anything about a client, but the relay's measurement stands by itself.
-  const ofClients = client.findings.filter(({ exceedsLimit }) => journalProblem === undefined || exceedsLimit);
+  return client.findings
+    .filter(({ exceedsLimit }) => journalProblem === undefined || exceedsLimit)
+    .map((finding) => withoutBreaches(finding, report))
+    .map((finding) => (isShownOnly(finding) ? { ...finding, level: "warning" } : finding));
+}
+
+export function collectEvidence(report: ChaosReport, runEnd: RunEnd): Evidence {
+  const { application, client } = report;
+  const end = application?.end;
+  const pods = describeBypassers(client.bypassers.filter(isPod));
+  const passes = findLastPasses(report, runEnd);
+  const findings = [...listLosses(report), ...listFailedChecks(report), ...listClientFindings(report, runEnd.isTestSuite)];
   return {
-    commandCode,
+    commandCode: runEnd.code,
+    wasInterrupted: runEnd.wasInterrupted,
     setupProblem: end?.kind === "no verdict" ? { text: end.text, details: end.output } : undefined,
     sources: listSources(report),
-    checks,
-    faults: report.faults.map((fault, index) => toFaultEvidence(fault, index, report)),
+    checks: [...passes.keys()],
+    faults: report.faults.map((fault, index) => toFaultEvidence(fault, index, report, (passes.get("--test-suite") ?? 0) > 0)),
     coverage: report.coverage,
-    findings: [...listLosses(report), ...listFailedChecks(report), ...ofClients],
+    findings: findings.map((finding) => ({
+      ...finding,
+      heldAfterwards: [...passes].flatMap(([flag, atMs]) => (atMs >= (finding.lastMs ?? Number.POSITIVE_INFINITY) ? flag : [])),
+    })),
+    unseenServices: client.unseenServices,
     unmeasuredPods: pods === undefined ? undefined : { text: pods },
-    gaps: [...unseen, ...mixed, ...client.gaps],
+    gaps: client.gaps,
   };
 }

@@ -12,7 +12,7 @@ import {
   toStoreBindUrl,
 } from "../../cluster/settings/index.ts";
 import { INSTANCES_VARIABLE, type InstancePorts, toInstanceAddresses } from "../../faults/journal/index.ts";
-import { CHECK_INSTANCE } from "../../faults/table/index.ts";
+import { CHECK_INSTANCE, COMMAND_INSTANCE } from "../../faults/table/index.ts";
 import { endpointOf, isSecure } from "../../lib/host/index.ts";
 import { type Address, RelayProcess, type Route, type StoreTls } from "../relay/index.ts";
 import { COMMAND_USER, writeCommandKubeconfig } from "./files.ts";
@@ -82,7 +82,13 @@ function prepareStore(instance: Instance, { spec, dataDir }: RunningCluster): Pr
 }
 
 function prepareApi({ name, apiRelayPort }: Instance, { spec, dataDir }: RunningCluster, directory: string): Prepared {
-  const written = writeCommandKubeconfig({ spec, dataDir, directory, user: name || COMMAND_USER, port: apiRelayPort });
+  const written = writeCommandKubeconfig({
+    spec,
+    dataDir,
+    directory,
+    user: name === COMMAND_INSTANCE ? COMMAND_USER : name,
+    port: apiRelayPort,
+  });
   if (written === undefined) return { env: {}, routes: [] };
   const target = toAddress(written.server);
   const route = { side: "api", instance: name, target, identity: written.identity } as const;
@@ -98,7 +104,7 @@ function prepareApi({ name, apiRelayPort }: Instance, { spec, dataDir }: Running
 
 function prepareInstance(instance: Instance, cluster: RunningCluster): Prepared {
   // A container engine takes a colon in a path for the end of that path.
-  const directory = join(cluster.tempDir, instance.name.replace(":", "-"));
+  const directory = instance.name === COMMAND_INSTANCE ? cluster.tempDir : join(cluster.tempDir, instance.name.replace(":", "-"));
   mkdirSync(directory, { recursive: true });
   const [store, api] = [prepareStore(instance, cluster), prepareApi(instance, cluster, directory)];
   // This variable also tells the processes of one instance from those of another, when they are stopped.

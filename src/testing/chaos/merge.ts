@@ -18,8 +18,15 @@ export function mergeEvidence(jobs: Jobs<Evidence>): Evidence {
   });
   return {
     commandCode: jobs.find(({ commandCode }) => commandCode !== 0)?.commandCode ?? 0,
+    wasInterrupted: jobs.some(({ wasInterrupted }) => wasInterrupted),
+    unseenServices: unique(jobs.flatMap(({ unseenServices }) => unseenServices)),
     setupProblem: jobs.find(({ setupProblem }) => setupProblem)?.setupProblem,
-    sources: { relay: mergeSource("relay"), journals: mergeSource("journals"), history: mergeSource("history") },
+    sources: {
+      relay: mergeSource("relay"),
+      journals: mergeSource("journals"),
+      history: mergeSource("history"),
+      probes: mergeSource("probes"),
+    },
     checks: first.checks,
     faults: jobs.flatMap(({ faults }) => faults),
     coverage: Object.fromEntries(jobs.flatMap(({ coverage }) => Object.entries(coverage))),
@@ -35,7 +42,12 @@ export function mergeEvidence(jobs: Jobs<Evidence>): Evidence {
 function mergeApplications(jobs: readonly ApplicationSummary[]): ApplicationSummary | undefined {
   const shown = jobs.find(({ end }) => end.kind !== "covered") ?? jobs[0];
   const runs = jobs.flatMap(({ always }) => always ?? []);
-  const counts = { passed: sumOf(runs, ({ passed }) => passed), notJudged: sumOf(runs, ({ notJudged }) => notJudged), passedFaults: [] };
+  const counts = {
+    passed: sumOf(runs, ({ passed }) => passed),
+    notJudged: sumOf(runs, ({ notJudged }) => notJudged),
+    passedFaults: [],
+    lastPassMs: 0,
+  };
   return (
     shown && {
       ...shown,

@@ -1,6 +1,6 @@
 import type { ClusterView } from "../../cluster/members/index.ts";
 import type { FaultOutcome, FaultRecord, ServiceCheck, Stage } from "../../faults/chaos/index.ts";
-import { type FailoverCheck, type MasterState, WAKE_MS, type WaitCheck } from "../../faults/findings/index.ts";
+import { type MasterState, WAKE_MS } from "../../faults/findings/index.ts";
 import { type Effect, type FaultVerb, getVerbDefinition, toProcessName } from "../../faults/table/index.ts";
 import { majority } from "../../lib/base/index.ts";
 
@@ -53,8 +53,7 @@ export class OwnFault {
   readonly #harms: readonly Harm[];
   readonly #leader: string | undefined;
   readonly #usedBefore: readonly string[];
-  readonly #limitMs = { store: LONG_FAULT_MS, api: LONG_FAULT_MS };
-  #checks: { readonly failover: FailoverCheck; readonly waits: WaitCheck } | undefined;
+  #isFollowed = false;
   #longOutcome: Partial<FaultOutcome> = {};
 
   constructor(stage: Stage, harms: readonly Harm[], { masters, leader, isAlone }: Situation) {
@@ -78,36 +77,35 @@ export class OwnFault {
     const [harm] = harms;
     const state = harm && harms.length === 1 && isAlone ? stateOf(harm) : undefined;
     if (harm === undefined || state === undefined) return;
-    const uses = observer.activity.uses(startMs).filter(({ master }) => master === harm.victim);
-    this.#checks = observer.beginFailover({ state, uses, startMs, master: harm.victim, limitMs: this.#limitMs });
+    this.#isFollowed = true;
+    stage.tell({ kind: "failover began", state, startMs, masters: [harm.victim], limitMs: { store: LONG_FAULT_MS, api: LONG_FAULT_MS } });
+  }
+
+  get #hasWaitingClients(): boolean {
+    return this.#isFollowed && (this.#stage.observer.failover?.uses.waitingUses.length ?? 0) > 0;
   }
 
   /** Call this just before the repair. `isForeseen` is false if the repair has already happened, and may have ended the clients' waits. */
   async end(isForeseen: boolean): Promise<void> {
-    const { observer, nowMs } = this.#stage;
+    const { tell, nowMs } = this.#stage;
     this.record.endMs = nowMs();
     const lengthMs = this.record.endMs - this.record.startMs;
-    if (this.#checks === undefined) return;
+    if (!this.#isFollowed) return;
     if (lengthMs < LONG_FAULT_MS || !isForeseen) {
-      this.#checks = undefined;
-      return observer.abandonFailover();
+      this.#isFollowed = false;
+      return tell({ kind: "failover abandoned" });
     }
-    const { failover, waits } = this.#checks;
+    const revision = this.#hasWaitingClients ? await this.#stage.readRevision().catch(() => 0) : 0;
     // An outage fails the run if it has lasted through the fault, however long the user has made that.
-    Object.assign(this.#limitMs, { store: lengthMs, api: lengthMs });
-    waits.end(nowMs());
-    const revision = failover.waitingUses.length > 0 ? await this.#stage.readRevision().catch(() => 0) : 0;
-    failover.end(nowMs(), revision);
-    observer.expectReturn(failover.waitingUses, nowMs());
+    tell({ kind: "failover ended", atMs: nowMs(), revision, limitMs: { store: lengthMs, api: lengthMs } });
   }
 
   /** The observer follows one failover at a time, so call this before the next fault begins. */
   concludeFailover({ isCutShort }: { readonly isCutShort: boolean }): void {
-    if (this.#checks === undefined) return;
-    const hadClients = this.#checks.failover.waitingUses.length > 0;
-    this.#checks = undefined;
-    const isJudged = this.#stage.observer.concludeFailover({ isCutShort });
-    this.#longOutcome = { standsFor: [`long-${this.record.ownEffect}`], ...(hadClients && { isInconclusive: !isJudged }) };
+    if (!this.#isFollowed) return;
+    this.#isFollowed = false;
+    this.#stage.tell({ kind: "failover concluded", isCutShort });
+    this.#longOutcome = { standsFor: [`long-${this.record.ownEffect}`] };
   }
 
   /** Call this after the repair. Services that another fault still holds are concluded with that one. */
@@ -115,7 +113,7 @@ export class OwnFault {
     const stage = this.#stage;
     const ofMasters = this.#describeEffectOnMasters();
     this.record.outcome = ofMasters ?? { hadEffect: true, whyNot: "", targets: [] };
-    if (this.#checks?.failover.waitingUses.length)
+    if (this.#hasWaitingClients)
       await stage.waitUntil(
         () => false,
         WAKE_MS,
@@ -125,7 +123,7 @@ export class OwnFault {
     const ended = this.#harms.filter((harm) => !stillHarmed.includes(harm));
     const outcomes = [ofMasters ?? [], await Promise.all(ended.flatMap(({ check }) => check?.conclude() ?? []))].flat();
     const felt = outcomes.filter(({ hadEffect }) => hadEffect);
-    const outcome = felt.find(({ isInconclusive }) => isInconclusive) ?? felt.at(-1) ?? outcomes[0] ?? this.record.outcome;
+    const outcome = outcomes.find(({ miss }) => miss) ?? felt.at(-1) ?? outcomes[0] ?? this.record.outcome;
     this.record.outcome = { ...outcome, ...this.#longOutcome };
   }
 

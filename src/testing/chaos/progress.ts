@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type FaultRecord, formatVictims, toFlagName } from "../../faults/chaos/index.ts";
+import { type FaultRecord, formatVictims, type Nemesis, toFlagName } from "../../faults/chaos/index.ts";
 import { formatShortDuration } from "../../faults/table/index.ts";
+import { pluralize } from "../../lib/base/words/index.ts";
 
 // A long fault stalls the command for minutes, so the user needs to see what the run is waiting for.
 
@@ -11,13 +12,18 @@ const REPEAT_MS = 15_000;
 
 export interface ProgressSource {
   readonly faults: readonly FaultRecord[];
-  /** Counts the faults that have not been played yet, or returns undefined if only the command injects faults. */
+  /** Returns how many faults may still come, or undefined if there is no such limit. */
   countRemaining(): number | undefined;
   /** Describes what the run waits for, or returns undefined. */
   describeWait(): string | undefined;
 }
 
-export const formatRemaining = (count: number): string => (count === 1 ? "1 fault remains" : `${count} faults remain`);
+export const formatRemaining = (count: number): string => `at most ${count} more`;
+
+export function formatPlan({ playsMax, typicalMs }: Nemesis["plan"], endsWhenCovered: boolean): string {
+  const size = `at most ${playsMax} faults, replays included, in about ${pluralize(Math.max(1, Math.round(typicalMs / 60_000)), "minute")}`;
+  return endsWhenCovered ? `the run plays ${size}` : `trying each fault takes ${size}; then they repeat until the command ends`;
+}
 
 /** Prints whole lines instead of redrawing one, because the command writes to the same terminal. */
 export async function announceWaits(source: ProgressSource, announce: (text: string) => void, signal: AbortSignal): Promise<void> {

@@ -1,6 +1,5 @@
 import { type FaultRecord, type NemesisOptions, toFlagName } from "../../faults/chaos/index.ts";
 import type { Application } from "./application.ts";
-import type { ClientStats } from "./client.ts";
 import { createStage, type StageOptions } from "./stage.ts";
 
 // Decides when the faults of a chaos run begin, when the application is checked, and when the run has lasted long enough.
@@ -9,22 +8,18 @@ import { createStage, type StageOptions } from "./stage.ts";
 export const MEAN_INTERVAL_MS = 1_500;
 /** When the command has run long enough, it gets this time to stop before the faults go on. */
 const STOP_CHANCE_MS = 10_000;
+const RETURN_POLL_MS = 500;
 /** Faults begin after this time even without a request, because a command may be waiting for one of them. */
 const FIRST_REQUEST_WAIT_MS = 20_000;
-/** With `--until-covered`, a fault without an effect is played this often before it is given up. */
-const ATTEMPTS_MAX = 3;
 /** With `--until-covered`, a fault has this long to find a target. A lease of 60 s is typically first renewed after 20 s. */
 const TARGET_WAIT_MS = 30_000;
 
 interface ScheduleOptions {
   readonly stage: StageOptions;
-  readonly clientStats: ClientStats;
   readonly faults: readonly FaultRecord[];
   readonly faultNames: readonly string[];
   readonly application: Application | undefined;
   readonly announce: ((text: string) => void) | undefined;
-  /** Returns the time of the last response or event that the command got. */
-  readonly lastServedMs: () => number;
   readonly onFault: (name: string) => void;
 }
 
@@ -47,7 +42,8 @@ export class Schedule {
       afterFault: async () => application?.check(),
       mayBeCovered: () => this.#mayBeCovered(),
       ...(announce && { onCovered: () => this.#finishCoverage() }),
-      ...(application?.endsWhenCovered && { attemptsMax: ATTEMPTS_MAX }),
+      repeatsIneffective: application?.endsWhenCovered === true,
+      isBreached: (fault) => this.#options.stage.judges.findBreach(fault) !== undefined,
     };
   }
 
@@ -80,7 +76,7 @@ export class Schedule {
   }
 
   get #hasClient(): boolean {
-    return this.#options.clientStats.counts.requests > 0;
+    return this.#options.stage.judges.requestCount > 0;
   }
 
   #mayBeCovered(): boolean {
@@ -90,22 +86,26 @@ export class Schedule {
     return isEachPlayed || Date.now() - (this.#startedMs ?? 0) >= TARGET_WAIT_MS;
   }
 
-  /** The command may be stopped after this, so each ended watch first gets its time to return. */
-  async #finishCoverage(): Promise<void> {
-    const { stage, clientStats, application, announce, faults, lastServedMs } = this.#options;
-    const isServed = (): boolean => lastServedMs() >= (faults.at(-1)?.endMs ?? 0);
-    await createStage(stage).waitUntil(isServed, TARGET_WAIT_MS, () => "the next call or event");
-    for (;;) {
-      if (stage.signal.aborted) return;
-      await clientStats.evaluateWatches(stage.readUntilMs());
-      if (!clientStats.isAwaitingResumption(stage.readUntilMs())) break;
-      await stage.wait(MEAN_INTERVAL_MS);
+  /** Gives each client its time to come back from the last faults. The harm of those may also appear only after their check. */
+  async awaitReturns(): Promise<void> {
+    const { stage, application } = this.#options;
+    const describe = (): string => "the clients to return";
+    stage.waits.add(describe);
+    while (!stage.signal.aborted) {
+      await stage.judges.evaluateWatches(stage.readUntilMs());
+      if (!stage.judges.isAwaitingReturn(stage.readUntilMs())) break;
+      await stage.wait(RETURN_POLL_MS);
     }
-    if (application?.endsWhenCovered) {
-      // The harm of the last fault may have appeared only after its check.
-      await application.check();
-      application.end({ kind: "covered" });
-    } else announce?.("each fault has met every client that it applies to");
+    stage.waits.delete(describe);
+    if (!stage.signal.aborted) await application?.check();
+  }
+
+  async #finishCoverage(): Promise<void> {
+    const { stage, application, announce } = this.#options;
+    await this.awaitReturns();
+    if (stage.signal.aborted) return;
+    if (application?.endsWhenCovered) await application.finishCoverage();
+    else announce?.("each fault has met every client that it applies to");
     await stage.wait(STOP_CHANCE_MS);
   }
 }

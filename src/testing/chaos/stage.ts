@@ -1,14 +1,14 @@
 import type { Services, Stage } from "../../faults/chaos/index.ts";
-import type { ClientObserver } from "../../faults/findings/index.ts";
+import type { Judges } from "./judges.ts";
 import type { ClusterMasters } from "./masters.ts";
 
 const CONDITION_POLL_MS = 100;
-const LEASE_POLL_MS = 500;
+const PROBE_INTERVAL_MS = 500;
 
 export interface StageOptions {
   readonly masters: ClusterMasters;
   readonly services: Services;
-  readonly observer: ClientObserver;
+  readonly judges: Judges;
   /** This is aborted when the command has exited, which also ends each `wait`. */
   readonly signal: AbortSignal;
   readonly wait: (ms: number) => Promise<void>;
@@ -19,9 +19,11 @@ export interface StageOptions {
 }
 
 /** Connects the long faults to real masters and their journals. */
-export const createStage = ({ masters, services, observer, signal, wait, readUntilMs, waits }: StageOptions): Stage => ({
+export const createStage = ({ masters, services, judges, signal, wait, readUntilMs, waits }: StageOptions): Stage => ({
   services,
-  observer,
+  observer: judges.observer,
+  tell: judges.add,
+  masterCount: masters.names.length,
   nowMs: Date.now,
   isOver: () => signal.aborted,
   waitUntil: async (condition, limitMs, describe) => {
@@ -38,12 +40,12 @@ export const createStage = ({ masters, services, observer, signal, wait, readUnt
   endFault: (id) => masters.endClientFault(id),
 });
 
-/** Shows the observer which leases still exist, until the command has exited. */
-export async function pollLeases({ masters, observer, signal, wait }: StageOptions): Promise<void> {
+/** Shows the judges whether a quorum serves and which leases still exist, until the run has ended. */
+export async function probeQuorum({ masters, judges, signal, wait }: StageOptions): Promise<void> {
   while (!signal.aborted) {
-    const requestedMs = Date.now();
-    const state = observer.needsStoreState ? await masters.readStoreState() : undefined;
-    if (state !== undefined) observer.addStoreState(state, requestedMs);
-    await wait(LEASE_POLL_MS);
+    const startMs = Date.now();
+    const state = await masters.readStoreState();
+    judges.add({ kind: "probe", state, startMs, endMs: Date.now() });
+    await wait(PROBE_INTERVAL_MS);
   }
 }

@@ -5,7 +5,6 @@ import {
   type FaultSpan,
   type LateEvent,
   type MatchingEvents,
-  needsReview,
   type PendingResumption,
   type Resumption,
   type Verdict,
@@ -27,10 +26,10 @@ export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly 
 /** Returns the name of the master that writes a journal. */
 export type FindMaster = (journal: string) => string;
 
-/** Counts the watches that one fault terminated, and how many of them got a verdict. */
+/** Counts the watches that one fault terminated, and those of them that have neither a verdict nor a finding. */
 export interface FaultWatchStats {
   readonly ended: number;
-  readonly judged: number;
+  readonly open: number;
 }
 
 export interface WatchSummary {
@@ -40,13 +39,12 @@ export interface WatchSummary {
   readonly groups: readonly SimilarResumptions[];
   /** These are the reasons why the history could not be read. */
   readonly historyProblems: readonly string[];
-  /** The watch statistics for each fault, keyed by its index in the run's list of faults. */
-  readonly byFault: ReadonlyMap<number, FaultWatchStats>;
+  /** Maps each service to its statistics for each fault's index. */
+  readonly byService: ReadonlyMap<string, ReadonlyMap<number, FaultWatchStats>>;
   /** Maps each fault's index to the events for which each client waited longest during that fault. */
   readonly lateEventsByFault: ReadonlyMap<number, readonly LateEvent[]>;
 }
 
-/** Beyond this many groups, further resumptions are only counted. */
 const GROUPS_MAX = 1_000;
 /** A master evaluates at most this many queries in one pass over its history. */
 const QUERIES_MAX = 200;
@@ -55,9 +53,9 @@ const EVALUATION_TIMEOUT_MS = 30_000;
 
 const toQueryKey = (query: EventsQuery): string => JSON.stringify(query);
 
-function toGroupKey({ watch, verdict }: Resumption, hasChangedPlan: boolean): string {
+function toGroupKey({ watch, verdict }: Resumption): string {
   const notJudgedReason = verdict.kind === "not judged" ? verdict.why : undefined;
-  return JSON.stringify([toClientKey(watch), watch.resource, watch.selection, verdict.kind, notJudgedReason, hasChangedPlan]);
+  return JSON.stringify([toClientKey(watch), watch.resource, watch.selection, verdict.kind, notJudgedReason]);
 }
 
 /** Converts a fault to the time span that the tracker needs in order to attribute terminated watches to it. */
@@ -92,23 +90,24 @@ export class WatchStats {
     repeated: 0, // The client received some events twice.
     "would skip": 0, // It would have missed events if any had occurred.
     skipped: 0, // It missed events.
-    deaf: 0, // It never reopened the watch, although there were new events.
+    deaf: 0, // It never reopened the watch.
     "not judged": 0,
+    ambiguous: 0,
+    "too early": 0,
   };
-  readonly #hasChangedPlan: (resumption: Resumption) => boolean;
   readonly #groups = new Map<string, SimilarResumptions>();
   readonly #historyProblems = new Set<string>();
-  readonly #byFault = new Map<number, FaultWatchStats>();
-  /** These resumptions left a gap. They are counted last, because what their clients do later may explain that. */
-  readonly #suspects: Resumption[] = [];
+  readonly #byService = new Map<string, Map<number, FaultWatchStats>>();
+  readonly #hasExited: (resumption: Resumption) => boolean;
 
+  /** `hasExited` says whether the client's process ended before it had to reopen the watch. */
   constructor(
     faults: readonly FaultRecord[],
     countEvents: CountEvents,
     findMaster: FindMaster,
-    hasChangedPlan: (resumption: Resumption) => boolean,
+    hasExited: (resumption: Resumption) => boolean,
   ) {
-    this.#hasChangedPlan = hasChangedPlan;
+    this.#hasExited = hasExited;
     const spans: FaultSpan[] = [];
     this.#countEvents = countEvents;
     this.tracker = new WatchResumptionTracker(() => {
@@ -123,7 +122,7 @@ export class WatchStats {
       verdicts: this.#verdicts,
       groups: [...this.#groups.values()],
       historyProblems: [...this.#historyProblems],
-      byFault: this.#byFault,
+      byService: this.#byService,
       lateEventsByFault: this.tracker.lateEventsByFault,
     };
   }
@@ -139,15 +138,11 @@ export class WatchStats {
   /** Evaluates all remaining resumptions. `endMs` is the time at which the run ended. */
   async finish(endMs: number): Promise<void> {
     await this.#evaluate(this.tracker.finish(endMs));
-    this.countSuspects();
   }
 
-  /** Call this if `finish` was interrupted, so that no earlier verdict is lost. */
-  countSuspects(): void {
-    for (const resumption of this.tracker.review(this.#suspects.splice(0))) this.#count(resumption);
-  }
-
-  #count(resumption: Resumption): void {
+  #count(found: Resumption): void {
+    const resumption: Resumption =
+      found.verdict.kind === "deaf" && this.#hasExited(found) ? { ...found, verdict: { kind: "too early" } } : found;
     this.#verdicts[resumption.verdict.kind]++;
     this.#addToFaultStats(resumption);
     if (resumption.verdict.kind !== "fine") this.#addToGroup(resumption);
@@ -161,9 +156,7 @@ export class WatchStats {
     const getResult = await this.#runQueries([...uniqueQueries.values()]);
 
     for (const { query, gapQuery, conclude } of pending) {
-      const resumption = conclude(query && getResult(query), gapQuery && getResult(gapQuery));
-      if (needsReview(resumption)) this.#suspects.push(resumption);
-      else this.#count(resumption);
+      this.#count(conclude(query && getResult(query), gapQuery && getResult(gapQuery)));
     }
   }
 
@@ -187,23 +180,22 @@ export class WatchStats {
     return (query) => results.get(toQueryKey(query)) ?? unknownResult;
   }
 
-  #addToFaultStats({ fault, verdict }: Resumption): void {
+  #addToFaultStats({ watch, fault, verdict }: Resumption): void {
     if (fault === undefined) return;
-    const { ended = 0, judged = 0 } = this.#byFault.get(fault) ?? {};
-    this.#byFault.set(fault, { ended: ended + 1, judged: judged + Number(verdict.kind !== "not judged") });
+    const byFault = this.#byService.getOrInsert(watch.user, new Map());
+    const { ended = 0, open = 0 } = byFault.get(fault) ?? {};
+    byFault.set(fault, { ended: ended + 1, open: open + Number(verdict.kind === "ambiguous" || verdict.kind === "too early") });
   }
 
   #addToGroup(resumption: Resumption): void {
-    const { verdict, fault } = resumption;
-    const hasChangedPlan = verdict.kind === "deaf" && this.#hasChangedPlan(resumption);
-    const key = toGroupKey(resumption, hasChangedPlan);
-    const existing = this.#groups.get(key);
-    // Warnings must not use up the room for a failure.
-    if (existing === undefined && this.#groups.size >= GROUPS_MAX * (needsReview(resumption) && !hasChangedPlan ? 2 : 1)) return;
-    const { example = resumption, count = 0, eventCount = 0, faults = [] } = existing ?? {};
+    const { watch, verdict, fault, endedMs } = resumption;
+    // Beyond the limit, the resumptions of a client share one group for each verdict, so that none is lost.
+    const hasRoom = this.#groups.size < GROUPS_MAX || this.#groups.has(toGroupKey(resumption));
+    const key = hasRoom ? toGroupKey(resumption) : `${toClientKey(watch)} ${verdict.kind}`;
+    const { example = resumption, count = 0, eventCount = 0, faults = [], lastMs = 0 } = this.#groups.get(key) ?? {};
     this.#groups.set(key, {
       example,
-      hasChangedPlan,
+      lastMs: Math.max(lastMs, endedMs),
       count: count + 1,
       eventCount: eventCount + ("count" in verdict ? verdict.count : 0),
       faults: fault === undefined || faults.includes(fault) ? faults : [...faults, fault],

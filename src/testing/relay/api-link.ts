@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
-import { connect, createServer, type Server, type TLSSocket } from "node:tls";
+import { checkServerIdentity, connect, createServer, type Server, type TLSSocket } from "node:tls";
 import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.ts";
 import { type Pki, readPki } from "../../cluster/pki/index.ts";
 import { findAcceptor } from "../../cluster/processes/index.ts";
+import { toServerName } from "../../faults/table/index.ts";
 import { type Issued, issue, makeCa } from "../../lib/pki/index.ts";
 import type { Disturbance } from "./disturbance.ts";
 import { HANDSHAKE_MS_MAX, holdClient, toAddressKey } from "./handshakes.ts";
@@ -93,7 +94,15 @@ export class ApiLinks {
     const tcp = this.#port.connect();
     const credentials = identity && { cert: identity.certPem, key: identity.keyPem };
     const { host } = this.#route.target;
-    const stream = connect({ socket: tcp, host, ca: this.#pki.ca, ...credentials, ...(protocol && { ALPNProtocols: [protocol] }) });
+    const stream = connect({
+      socket: tcp,
+      ca: this.#pki.ca,
+      // The server name tells the master whose connection this is, so its certificate is checked against the host instead.
+      servername: toServerName(this.#route.instance),
+      checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+      ...credentials,
+      ...(protocol && { ALPNProtocols: [protocol] }),
+    });
     return { tcp, stream: stream.on("error", () => {}).on("close", () => void this.#port.sync()) };
   }
 

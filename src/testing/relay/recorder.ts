@@ -1,9 +1,19 @@
-import { type Call, type ConnectionEvent, type ConnectionFollower, ConnectionWaits, type RelayBatch } from "../../faults/calls/index.ts";
+import {
+  type Call,
+  type ConnectionEvent,
+  type ConnectionFollower,
+  ConnectionWaits,
+  type Period,
+  type RelayBatch,
+} from "../../faults/calls/index.ts";
 
 /** If the parent process does not read, as while it is suspended, later records are dropped. */
 const UNSENT_RECORDS_MAX = 500_000;
 /** A batch lists only the oldest of the waiting calls. */
 const WAITING_CALLS_MAX = 10_000;
+
+/** A timer that is this late shows a stall of the machine. */
+const STALL_MS_MIN = 500;
 
 /** Collects what the relay has seen since its last batch. */
 export class Recorder {
@@ -13,6 +23,8 @@ export class Recorder {
   ownResets = 0;
   #ended: Call[] = [];
   #connections: ConnectionEvent[] = [];
+  #stalls: Period[] = [];
+  #lastTickMs = Number.POSITIVE_INFINITY;
 
   readonly addCall = (call: Call): void => {
     if (this.#hasRoom()) this.#ended.push(call);
@@ -25,7 +37,14 @@ export class Recorder {
     if (this.#hasRoom()) this.#connections.push(event);
   }
 
+  /** Call this several times a second. */
+  tick(nowMs: number): void {
+    if (nowMs - this.#lastTickMs >= STALL_MS_MIN && this.#hasRoom()) this.#stalls.push({ startMs: this.#lastTickMs, endMs: nowMs });
+    this.#lastTickMs = nowMs;
+  }
+
   takeBatch(atMs: number): RelayBatch {
+    this.tick(atMs);
     const waiting = [...this.followers, this.connecting]
       .flatMap((follower) => follower.listWaiting(atMs))
       .sort((a, b) => a.startMs - b.startMs);
@@ -36,6 +55,7 @@ export class Recorder {
       atMs,
       ended,
       connections,
+      stalls: this.#stalls.splice(0),
       waiting: waiting.slice(0, WAITING_CALLS_MAX),
       notSeen: [...this.notSeen],
       ownResets: this.ownResets,

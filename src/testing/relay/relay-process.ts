@@ -21,7 +21,7 @@ async function handle(command: RelayCommand): Promise<void> {
   if (command.kind !== "start") return sendBatch(command.serial);
   relay = await openRelay(command, recorder);
   // While the parent does not read, the records stay in the recorder, which limits them.
-  setInterval(() => unsentCount === 0 && sendBatch(), BATCH_INTERVAL_MS);
+  setInterval(() => (unsentCount === 0 ? sendBatch() : recorder.tick(Date.now())), BATCH_INTERVAL_MS);
   send({ kind: "ready" });
 }
 

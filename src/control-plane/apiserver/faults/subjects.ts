@@ -1,5 +1,12 @@
 import { AGENT_CHARS_MAX } from "../../../faults/injector/index.ts";
-import { type RequestAttributes, type Scope, singleKeyScope, type WatchStart, type WatchSubject } from "../../../faults/table/index.ts";
+import {
+  fromServerName,
+  type RequestAttributes,
+  type Scope,
+  singleKeyScope,
+  type WatchStart,
+  type WatchSubject,
+} from "../../../faults/table/index.ts";
 import { COMPONENT_HEADER, groupResourceText } from "../../../kube/meta/index.ts";
 import { latin1, nearest, utf8 } from "../../../lib/base/index.ts";
 import type { ApiRequest, ApiResponse } from "../chain/index.ts";
@@ -47,6 +54,7 @@ export function toRequestAttributes({ api, info, found: { row }, user, request }
     subresource,
     name: objectName,
     agent: request.header("user-agent")?.slice(0, AGENT_CHARS_MAX) ?? "",
+    instance: fromServerName(request.serverName),
     // This distinguishes the cluster's own requests from those of outside clients.
     ...(isFromCluster(request) && { isOwn: true }),
   };
