@@ -50,3 +50,4 @@ export { escapeControls, NotText, textOf, toOneLine } from "./text.ts";
 export { trimEndOf, trimOf } from "./trim.ts";
 export { tlsTrustOptions, trustWholeBundle } from "./trust.ts";
 export { parseHostAndPort } from "./url.ts";
+export { zoneOffsetMs } from "./zone-offset.ts";

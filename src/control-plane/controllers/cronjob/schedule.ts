@@ -1,4 +1,5 @@
 import { type CronSchedule, parseCron } from "../../../kube/meta/index.ts";
+import { zoneOffsetMs } from "../../../lib/base/index.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -28,15 +29,8 @@ export function isZone(name: string): boolean {
   }
 }
 
-/** Earlier releases stored aliases that only `Intl` knows, such as PST, so it translates each name for `Temporal`. */
-const ZONE_IDS = new Map<string, string>();
 /** Offset from UTC in milliseconds. Throws RangeError for an unknown time zone. */
-export function offsetAt(ms: number, zone: string): number {
-  if (zone === "" || zone === "UTC") return 0;
-  const id = ZONE_IDS.get(zone) ?? new Intl.DateTimeFormat("en", { timeZone: zone }).resolvedOptions().timeZone;
-  ZONE_IDS.set(zone, id);
-  return new Temporal.ZonedDateTime(BigInt(Math.floor(ms)) * 1_000_000n, id).offsetNanoseconds / 1_000_000;
-}
+export const offsetAt = (ms: number, zone: string): number => (zone === "" || zone === "UTC" ? 0 : zoneOffsetMs(ms, zone));
 
 /**
  * The first time after `afterMs`; undefined: never. It follows the zone's wall clock also where that changes at midnight or by half an hour. Kubernetes'

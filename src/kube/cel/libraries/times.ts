@@ -1,4 +1,4 @@
-import { lookupTable, trimEndOf } from "../../../lib/base/index.ts";
+import { lookupTable, trimEndOf, zoneOffsetMs } from "../../../lib/base/index.ts";
 import { DURATION, INT, STRING, TIMESTAMP } from "../celtypes.ts";
 import { type FunctionRow, member, type Overload } from "../functions.ts";
 import { CelError, type CelValue, type Duration, type Result, type Timestamp } from "../values.ts";
@@ -66,8 +66,7 @@ function inZone(at: Timestamp, zone: string): Date | CelError {
 
 function inNamedZone(utc: number, zone: string): Date | CelError {
   try {
-    const { offsetNanoseconds } = new Temporal.ZonedDateTime(BigInt(utc) * MILLISECOND_NS, zone);
-    return new Date(utc + offsetNanoseconds / Number(MILLISECOND_NS));
+    return new Date(utc + zoneOffsetMs(utc, zone));
   } catch {
     return new CelError(`unknown time zone ${zone}`);
   }
