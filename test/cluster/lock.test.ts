@@ -95,10 +95,8 @@ needsFlock("the owner keeps its lock when it reads the file or fails to lock aga
   expect(readdirSync(directory)).toEqual(["LOCK"]);
 });
 
-test("on macOS only one of the contenders for a dead owner's lock gets it", async () => {
-  const directory = folderFor("trimast-lock-");
-  writeFileSync(join(directory, "LOCK"), "999999999 1\n");
-  // This contender has the record lock, but has not replaced the dead owner's file yet.
+/** Holds only the record lock, in another process. */
+async function holdRecordLock(directory: string): Promise<() => Promise<unknown>> {
   const other = join(folderFor("trimast-lock-"), "database");
   mkdirSync(other);
   symlinkSync(join(directory, "LOCK.fcntl"), join(other, "LOCK"));
@@ -106,13 +104,30 @@ test("on macOS only one of the contenders for a dead owner's lock gets it", asyn
   const holder = spawn(process.execPath, ["-e", hold, other]);
   onTestFinished(() => void holder.stdin.end());
   await once(holder.stdout, "data");
+  return () => holder.stdin.end() && once(holder, "exit");
+}
+
+test("a contender that the record lock has refused holds nothing, and gets the directory once it is free", async () => {
+  const directory = folderFor("trimast-lock-");
+  const release = await holdRecordLock(directory);
+  await expect(lockStoreFolder(directory)).rejects.toThrow(DirectoryLocked);
+  await release();
+  expect(await isMemberInUse(directory)).toBe(false);
+  await (await lockStoreFolder(directory)).release();
+});
+
+test("on macOS only one of the contenders for a dead owner's lock gets it", async () => {
+  const directory = folderFor("trimast-lock-");
+  writeFileSync(join(directory, "LOCK"), "999999999 1\n");
+  // This contender has the record lock, but has not replaced the dead owner's file yet.
+  const release = await holdRecordLock(directory);
   // LevelDB must be loaded for this system before another one is played.
   await import("level");
   const platform = vi.spyOn(process, "platform", "get").mockReturnValue("darwin");
   onTestFinished(() => platform.mockRestore());
   await expect(lockStoreFolder(directory)).rejects.toThrow(DirectoryLocked);
   expect([await isMemberInUse(directory), readFileSync(join(directory, "LOCK"), "latin1")]).toEqual([true, "999999999 1\n"]);
-  await (holder.stdin.end() && once(holder, "exit"));
+  await release();
   await (await lockStoreFolder(directory)).release();
   expect(readdirSync(directory)).toEqual([]);
 });
