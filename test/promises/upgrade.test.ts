@@ -1,6 +1,8 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
+import { kubeconfigPath } from "../../src/cluster/pki/index.ts";
+import { connectCluster, RESOURCES } from "../../src/library/entries/client.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { lacks } from "../kit/needs.ts";
 import { nodeOptionsWith } from "../kit/node-options.ts";
@@ -50,7 +52,7 @@ withPrevious("a running cluster of an older release is refused, and is upgraded 
   for (const command of [["restart", "--rolling"], ["resize", "5"], ["start", "--all"], ["status"]]) {
     const { code, stderr } = await run(...command);
     expect(stderr, command.join(" ")).toMatch(
-      /m1 runs release 0.9.0.*stop all masters and upgrade them together: trimast down.*, then trimast up/s,
+      /m1 runs release 0.9.0.*stop all masters and nodes, and upgrade them together: trimast down.*, then trimast up/s,
     );
     expect([code, at.clusterFile("d").masters]).toEqual([1, masters]);
   }
@@ -70,3 +72,41 @@ withPrevious("a foreground up of an older release is refused, although its maste
   await at.done("down", "--data-dir", "d");
   await exited;
 });
+
+test("a node of an older release is refused while it renews its Lease", async () => {
+  const at = new Workshop();
+  onTestFinished(() => at.close());
+  await at.done("up", "--detach", "--masters", "1", "--roles", "store,apiserver", "--ports", "auto", "--no-context", "--data-dir", "d");
+  using client = await connectCluster({ kubeconfig: kubeconfigPath(at.path("d")) });
+  const nodes = client.resource(RESOURCES.nodes);
+  const leases = client.resource(RESOURCES.leases, "kube-node-lease");
+  const renewAt = (name: string, ms: number) =>
+    leases.patch(name, "merge", { spec: { renewTime: new Date(ms).toISOString().replace("Z", "000Z") } });
+  const beforeStartMs = Date.now() - 30 * 60_000;
+
+  for (const [name, runtime, labels] of [
+    ["real", "trimast", {}],
+    ["hollow", "hollow", { "trimast.dev/hollow": "true" }],
+  ] as const) {
+    const runs = (version: string) =>
+      nodes.patch(
+        name,
+        "merge",
+        { status: { nodeInfo: { containerRuntimeVersion: `${runtime}://${version}` } } },
+        { subresource: "status" },
+      );
+    await nodes.create({ metadata: { name, labels } });
+    await until("the namespace exists", () => leases.create({ metadata: { name }, spec: { leaseDurationSeconds: 3_600 } }));
+    await runs("0.9.0");
+    await renewAt(name, beforeStartMs);
+    await at.done("status", "--data-dir", "d");
+
+    await renewAt(name, Date.now());
+    const { masters } = at.clusterFile("d");
+    for (const command of ["status", "restart"])
+      expect((await at.run([command, "--data-dir", "d"])).stderr).toContain(`node ${name} runs release 0.9.0`);
+    expect(at.clusterFile("d").masters).toEqual(masters);
+    await runs("0.10.0");
+    await at.done("status", "--data-dir", "d");
+  }
+}, 120_000);

@@ -27,8 +27,8 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
 
 async function withApi(dataDir: string, view: ClusterView): Promise<StatusView> {
   if (verdictOf(view) === "stopped" || !servesApi(view)) return view;
-  const { listNodeVersions, withApiState } = await import("../../operations/observe/api/index.ts");
-  const [probed, clusterNodes] = await Promise.all([withApiState(dataDir, view), listNodeVersions(dataDir, view).catch(() => null)]);
+  const { observeNodes, withApiState } = await import("../../operations/observe/api/index.ts");
+  const [probed, clusterNodes] = await Promise.all([withApiState(dataDir, view), observeNodes(dataDir, view)]);
   return { ...probed, clusterNodes };
 }
 

@@ -5,6 +5,7 @@ export { parseMasterNames, requireMasterName } from "./names.ts";
 export { exitedAfterStartError, StartedProcesses } from "./started.ts";
 export {
   copiedDirectoryError,
+  isTooOld,
   observeLocalCluster,
   observeWholeCluster,
   requireClusterFile,
@@ -12,5 +13,6 @@ export {
   requireRunningKubeconfigPath,
   runsElsewhereError,
   throwIfCopyOfRunningCluster,
+  throwIfTooOld,
   withRemoteMembers,
 } from "./view.ts";

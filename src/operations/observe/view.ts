@@ -88,7 +88,7 @@ export async function observeLocalCluster(dataDir: string): Promise<ClusterView>
   const file = requireClusterFile(dataDir);
   if (listLiveMasters(file).length === 0) await throwIfInOtherContainer(dataDir, file);
   const [view, parentRelease] = await Promise.all([observeMembers(dataDir, file), fetchParentRelease(file)]);
-  return throwIfTooOld(view, parentRelease);
+  return throwIfTooOld(view, [{ name: "trimast up", version: parentRelease }]);
 }
 
 /** Commands and rolling upgrades work with running processes from the previous release on. Stored data of every release opens. */
@@ -102,17 +102,20 @@ async function fetchParentRelease(file: ClusterFile): Promise<string | undefined
   return (await controlGet<SupervisorStatus>(parent.socket, "/masters").catch(() => undefined))?.version;
 }
 
-function throwIfTooOld(view: ClusterView, parentRelease?: string): ClusterView {
+export const isTooOld = (version: string): boolean => version.localeCompare(OLDEST_RUNNING_RELEASE, "en", { numeric: true }) < 0;
+
+/** Throws if a master, or one of the `others` that run with the masters, is older than the previous release. */
+export function throwIfTooOld(view: ClusterView, others: readonly { name: string; version: string | undefined }[] = []): ClusterView {
   // The first releases do not report their version.
   const masters = view.members.map(({ name, status }) => ({ name, version: status && (status.version || "0.2.0 or earlier") }));
-  for (const { name, version } of [...masters, { name: "trimast up", version: parentRelease }]) {
-    if (version === undefined || version.localeCompare(OLDEST_RUNNING_RELEASE, "en", { numeric: true }) >= 0) continue;
+  for (const { name, version } of [...masters, ...others]) {
+    if (version === undefined || !isTooOld(version)) continue;
     const kind = detectClusterKind(view.dataDir);
     throw new OperationError(
       "versionMismatch",
       `${name} runs release ${version}, and this command needs ${OLDEST_RUNNING_RELEASE} or later`,
       {
-        fix: `stop all masters and upgrade them together: ${advise("needsStop", kind)}, then ${advise("needsStart", kind)}`,
+        fix: `stop all masters and nodes, and upgrade them together: ${advise("needsStop", kind)}, then ${advise("needsStart", kind)}`,
       },
     );
   }

@@ -5,6 +5,7 @@ import type { ContainerNode } from "../../cluster/processes/index.ts";
 import { assertDefined } from "../../lib/base/index.ts";
 import { OperationError, type Report } from "../base/index.ts";
 import { restartNodes, type StartEvent, selectLocalMembers, splitNodeAndMasterNames } from "../lifecycle/index.ts";
+import { observeNodes } from "../observe/api/index.ts";
 import { observeLocalCluster, observeWholeCluster, parseMasterNames, requireMasterName, StartedProcesses } from "../observe/index.ts";
 import { type RestartedEvent, restartSequentially } from "./in-turn.ts";
 import { explainInterruption, throwIfStoppedMeanwhile } from "./interruption.ts";
@@ -50,6 +51,8 @@ export async function restartCluster(options: RestartOptions): Promise<void> {
 async function planAndRestart({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
   const view = await observeWholeCluster(dataDir);
+  // This refuses a node that is too old to run with the restarted masters.
+  await observeNodes(dataDir, view);
   const named = splitNodeAndMasterNames(dataDir, view.file, names);
   const hasExplicitNames = names.length > 0;
   const masters = hasExplicitNames
