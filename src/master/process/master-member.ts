@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { findStoreFolder } from "../../cluster/directory/index.ts";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
-import type { MasterSpec } from "../../cluster/settings/index.ts";
+import { type MasterSpec, VERSION } from "../../cluster/settings/index.ts";
 import { noteRefusedUser } from "../../faults/store/index.ts";
 import { type Bytes, check } from "../../lib/base/index.ts";
 import type { Host, Net } from "../../lib/host/index.ts";
@@ -104,6 +104,7 @@ export async function openMember(
   member = await StoreMember.open({
     host,
     config,
+    release: VERSION,
     walDirectory: WAL_DIRECTORY,
     openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendPaths }))),
     // `setAside` renames the damaged backend's directory, so that its data is not lost.

@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
 import { clusterId, memberId } from "../../../src/lib/base/index.ts";
 import { Frame } from "../../../src/lib/wire/gen/trimast-peer.ts";
-import { checkHelloResponse, checkIncomingHello, type HelloOptions, PEER_PROTOCOL } from "../../../src/store/etcd/peer/hello.ts";
+import {
+  checkHelloResponse,
+  checkIncomingHello,
+  encodeHelloFrame,
+  type HelloOptions,
+  PEER_PROTOCOL,
+} from "../../../src/store/etcd/peer/hello.ts";
 
 const START = { count: 1, nonce: 1, earlierNonces: [], hasOneTag: true };
 const OPTIONS: HelloOptions = {
@@ -26,4 +32,8 @@ test.each([
   const hello = Frame.from(frame).hello ?? expect.unreachable();
   expect(checkIncomingHello(OPTIONS, hello, { isMember: true, connectedBoot: undefined })).toEqual(expected);
   expect(checkHelloResponse(OPTIONS, hello, memberId(2n)).why).toEqual(expected);
+});
+
+test("a handshake names the sender's release", () => {
+  expect(Frame.from(encodeHelloFrame({ ...OPTIONS, release: "0.11.0" }, memberId(2n), {})).hello?.release).toBe("0.11.0");
 });

@@ -85,6 +85,7 @@ export interface Hello {
   lineage: Lineage | undefined;
   denied: Start | undefined;
   seenTag: number;
+  release: string;
 }
 export interface HelloInit {
   readonly protocol?: number | undefined;
@@ -99,6 +100,7 @@ export interface HelloInit {
   readonly lineage?: LineageInit | undefined;
   readonly denied?: StartInit | undefined;
   readonly seenTag?: number | undefined;
+  readonly release?: string | undefined;
 }
 export const Hello = {
   encode(m: HelloInit, w: Writer = Writer.create()): Writer {
@@ -114,10 +116,11 @@ export const Hello = {
     if (m.lineage !== undefined) Lineage.encode(m.lineage, w.uint32(82).fork()).ldelim();
     if (m.denied !== undefined) Start.encode(m.denied, w.uint32(90).fork()).ldelim();
     if (m.seenTag) w.uint32(96).uint32(m.seenTag);
+    if (m.release) w.uint32(106).string(m.release);
     return w;
   },
   decode(r: Reader, end: number = r.len): Hello {
-    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined, lineage: undefined, denied: undefined, seenTag: 0 };
+    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined, lineage: undefined, denied: undefined, seenTag: 0, release: "" };
     const peerUrls: string[] = [];
     while (r.pos < end) {
       const tag = r.uint32();
@@ -157,6 +160,9 @@ export const Hello = {
           break;
         case 96:
           m.seenTag = r.uint32();
+          break;
+        case 106:
+          m.release = r.string();
           break;
         default:
           r.skipType(tag & 7);

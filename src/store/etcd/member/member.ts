@@ -248,6 +248,7 @@ export class StoreMember {
       log: host.log,
       self: config.id,
       clusterId: config.clusterId,
+      release: this.parts.release,
       maxClusterVersion: SUPPORTED_CLUSTER_VERSION,
       answerMs: this.times.answerMs,
       silenceMs: this.times.linkSilenceMs,

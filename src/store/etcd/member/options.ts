@@ -75,6 +75,8 @@ export type Tokens =
 export interface MemberDeps {
   readonly host: Host;
   readonly config: MemberConfig;
+  /** The release of Trimast, which the member announces to its peers. A member whose peers all run in its own process needs none. */
+  readonly release?: string;
   readonly walDirectory: string;
   readonly walLimits?: WalOptions["limits"];
   readonly openBackend: () => Promise<Backend>;

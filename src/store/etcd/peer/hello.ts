@@ -59,6 +59,8 @@ export interface IncarnationChecker {
 export interface HelloOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
+  /** The release of Trimast that this member runs. */
+  readonly release?: string | undefined;
   /** The newest cluster version that this member supports. */
   readonly maxClusterVersion: number;
   /** The cluster's version. A peer that supports only older versions is rejected. */
@@ -81,17 +83,17 @@ export interface HelloOptions {
 }
 
 export function encodeHelloFrame(
-  { self, clusterId, maxClusterVersion, limits, boots, incarnation }: HelloOptions,
+  { self, clusterId, release = "", maxClusterVersion, limits, boots, incarnation }: HelloOptions,
   toId: MemberId,
   extraFields: HelloInit,
 ): Bytes {
   const ownFields = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks: maxClusterVersion, limits, start: boots.own };
-  return Frame.bytes({ hello: { ...ownFields, toId, lineage: incarnation.describeTo(toId), ...extraFields } });
+  return Frame.bytes({ hello: { ...ownFields, release, toId, lineage: incarnation.describeTo(toId), ...extraFields } });
 }
 
 export const areDifferentBoots = (a: Boot, b: Boot): boolean => a.count !== b.count || a.nonce !== b.nonce;
 
-/** A handshake has no release number. Those of 0.5.0 to 0.10.0 have the same fields, so only earlier ones can be refused here. */
+/** The handshakes of 0.5.0 to 0.10.0 have the same fields and no release number, so only earlier ones can be refused here. */
 export type CompleteHello = Hello & { readonly start: Boot; readonly lineage: Lineage };
 
 export const isComplete = (hello: Hello): hello is CompleteHello => hello.start !== undefined && hello.lineage !== undefined;
