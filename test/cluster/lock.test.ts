@@ -8,8 +8,10 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { controlGet, serveControl } from "../../src/cluster/control/index.ts";
 import { DirectoryLocked } from "../../src/cluster/directory/index.ts";
 import { isMemberInUse, listMastersInOtherContainers, lockStoreFolder, whileLocked } from "../../src/cluster/lock/index.ts";
+import { classifyWriteFailure } from "../../src/lib/host/folders/index.ts";
+import { lockDirectory } from "../../src/lib/host/node/lock.ts";
 import { folderFor } from "../kit/folder.ts";
-import { missingProgram } from "../kit/missing.ts";
+import { missingProgram, missingRoot } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.ts";
 import { until } from "../kit/until.ts";
@@ -148,4 +150,30 @@ test("a control socket is not taken from a process that listens on it", async ()
   onTestFinished(first.close);
   await expect(serveControl(socket, {})).rejects.toThrow(/another process listens/);
   expect(await controlGet(socket, "/who")).toBe("first");
+});
+
+test("an owner names itself in a new LOCK if the old one is deleted while it waits", async () => {
+  const directory = folderFor("trimast-lock-");
+  let taken = 0;
+  let held = 0;
+  const lock = await lockDirectory(directory, "linux", async () => {
+    if (taken++ === 0) rmSync(join(directory, "LOCK"));
+    held++;
+    return { release: async () => void held-- };
+  });
+  if ("heldBy" in lock) expect.unreachable();
+  onTestFinished(() => lock.release());
+  expect([Number.parseInt(readFileSync(join(directory, "LOCK"), "latin1"), 10), held]).toEqual([process.pid, 1]);
+});
+
+test.skipIf(lacks(missingRoot(), missingProgram("unshare"))).each([
+  ["read-only", "mount -t tmpfs -o ro none /dev/shm", "notWritable"],
+  ["full", "mount -t tmpfs -o size=4k none /dev/shm && head -c 4096 /dev/zero > /dev/shm/filler", "noRoom"],
+])("a command refuses, and names the folder to mend, if the temporary folders are %s", (_, mount, failure) => {
+  const program = `import(process.argv[1]).then(({ whileLocked }) => whileLocked(process.argv[2], () => console.log("{}")))
+    .catch(({ code, path, message }) => console.log(JSON.stringify({ code, path, message })))`;
+  const command = [process.execPath, "-e", program, resolve("src/cluster/lock/index.ts"), folderFor("trimast-lock-")];
+  const { stdout } = spawnSync("unshare", ["--mount", "sh", "-c", `${mount} && TMPDIR=/dev/shm exec "$@"`, "-", ...command]);
+  const error = JSON.parse(String(stdout));
+  expect([classifyWriteFailure(error), error.path, error.message]).toEqual([failure, "/dev/shm", expect.stringContaining("set TMPDIR")]);
 });

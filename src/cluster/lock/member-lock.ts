@@ -19,6 +19,7 @@ export const lockStoreFolder = (storeFolder: string): Promise<DiskLock> => takeL
 /** Runs `work` while it holds the locks of these members' directories. If one of them is in use, `work` does not run. */
 export async function whileLocked<T>(directories: string | readonly string[], work: () => Promise<T> | T): Promise<T> {
   // A command that frees space must work on a full disk. If the lock's file cannot be created, no member holds it or can start.
+  // A full temporary folder proves no such thing, because a member in another container has its own.
   const isDiskFull = (error: unknown): boolean =>
     classifyWriteFailure(error) === "noRoom" && (error as NodeJS.ErrnoException).path?.endsWith(RECORD_LOCK_FILE) === true;
   const locks: DiskLock[] = [];

@@ -18,6 +18,7 @@ export type RecordLock =
 const listScratchParents = (): readonly string[] => ["/dev/shm", tmpdir()];
 /** LevelDB gives one code to every failure of fcntl, so only the system's message identifies a file system without locks. */
 const NO_LOCKS = /No locks available|not supported|not implemented/i;
+const NO_ROOM = /No space left|quota exceeded/i;
 
 /** Creates the file and locks it, without waiting. Releasing the lock deletes the file. */
 export async function createRecordLock(path: string): Promise<RecordLock> {
@@ -66,10 +67,17 @@ async function lockThroughLevelDb(path: string): Promise<RecordLock> {
       error = failure;
     }
   }
-  const { code, syscall } = error as NodeJS.ErrnoException;
-  if (syscall !== "mkdtemp") return { kind: "unavailable", error };
-  const message = `cannot lock ${path}: that needs a writable /dev/shm or temporary folder (${code}). Mount one, or set TMPDIR`;
-  return { kind: "unavailable", error: new Error(message) };
+  return { kind: "unavailable", error: explainScratchFailure(path, error) };
+}
+
+/** The result has the code and the path of a failed write, so that the user gets the advice for a full or an unwritable folder. */
+function explainScratchFailure(lockFile: string, error: unknown): unknown {
+  const { code, syscall, cause } = error as NodeJS.ErrnoException;
+  const isFull = code === "ENOSPC" || code === "EDQUOT" || (cause instanceof Error && NO_ROOM.test(cause.message));
+  if (!isFull && syscall !== "mkdtemp") return error;
+  const problem = `${tmpdir()} is ${isFull ? "full" : `not writable (${code})`}`;
+  const message = `cannot lock ${lockFile}: that needs a writable /dev/shm or temporary folder, and ${problem}. Mount one, or set TMPDIR`;
+  return Object.assign(new Error(message, { cause: error }), { code: isFull ? "ENOSPC" : "EACCES", path: tmpdir() });
 }
 
 /** The scratch folder is deleted immediately, so that a crash leaves nothing behind. The database keeps its files open. */

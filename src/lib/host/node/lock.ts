@@ -8,6 +8,7 @@ import { openOwnerFile } from "./owner-file.ts";
 
 /** This file names the owner, for messages. */
 const OWNER_FILE = "LOCK";
+const OWNER_FILE_TRIES = 3;
 
 /** Names of sockets that are no files. */
 const NAMELESS: Readonly<Record<string, string>> = { linux: "\0", win32: "\\\\.\\pipe\\" };
@@ -80,7 +81,7 @@ async function socketName(directory: string, prefix: string): Promise<string> {
   return `${prefix}trimast-lock-${stats.dev}-${stats.ino}`;
 }
 
-async function becomeOwner(directory: string, takeWiderLock: TakeWiderLock): Promise<DiskLock | "busy"> {
+async function becomeOwner(directory: string, takeWiderLock: TakeWiderLock, tries = 1): Promise<DiskLock | "busy"> {
   const file = await openOwnerFile(join(directory, OWNER_FILE));
   let widerLock: DiskLock | "busy" = "busy";
   try {
@@ -99,12 +100,17 @@ async function becomeOwner(directory: string, takeWiderLock: TakeWiderLock): Pro
     }
   });
   try {
-    file.write(ownerText());
+    if (file.isInPlace()) {
+      file.write(ownerText());
+      return { release };
+    }
   } catch (error) {
     await release();
     throw error;
   }
-  return { release };
+  // The file was deleted while this process waited for the wider lock. Nobody would see a name in it, or a lock on it.
+  await release();
+  return tries < OWNER_FILE_TRIES ? becomeOwner(directory, takeWiderLock, tries + 1) : "busy";
 }
 
 async function describeOwner(directory: string): Promise<DiskLockHeld> {

@@ -7,6 +7,8 @@ const FILE_MODE = 0o600;
 export interface OwnerFile {
   /** Replaces the file's text. A full disk is no error, because the text only improves messages. */
   write(text: string): void;
+  /** False if the file has been deleted or replaced since it was opened. */
+  isInPlace(): boolean;
   close(): void;
 }
 
@@ -14,10 +16,12 @@ export interface OwnerFile {
 export async function openOwnerFile(path: string): Promise<OwnerFile> {
   try {
     const fd = await call<number>(path, "lock", (end) => fs.open(path, fs.constants.O_RDWR | fs.constants.O_CREAT, FILE_MODE, end));
-    return { write: (text) => overwrite(fd, text), close: () => fs.closeSync(fd) };
+    const isInPlace = (): boolean =>
+      fs.statSync(path, { throwIfNoEntry: false, bigint: true })?.ino === fs.fstatSync(fd, { bigint: true }).ino;
+    return { write: (text) => overwrite(fd, text), isInPlace, close: () => fs.closeSync(fd) };
   } catch (error) {
     // A command that frees space must work on a full disk.
-    if (classifyWriteFailure(error) === "noRoom") return { write: () => {}, close: () => {} };
+    if (classifyWriteFailure(error) === "noRoom") return { write: () => {}, isInPlace: () => true, close: () => {} };
     throw error;
   }
 }
