@@ -62,6 +62,7 @@ const COMMON = {
   inject: [join(ROOT, "scripts/globals.ts")],
   logLevel: "warning",
 } satisfies BuildOptions;
+const NODE_VERSION_MIN = JSON.stringify(engines.node.replace(">=", ""));
 const sourceOf = (program: Program): string => join(ROOT, "src", PROGRAMS[program]);
 const PROGRAMS_IN_PARTS = (Object.keys(PROGRAMS) as Program[]).filter((program) => program !== "bcrypt-thread");
 
@@ -84,7 +85,8 @@ const buildLibrary = (out: string) =>
     },
     outdir: join(out, "lib"),
     sourcemap: "linked",
-    inject: [...COMMON.inject, join(ROOT, "scripts/real-timers.ts")],
+    inject: [...COMMON.inject, join(ROOT, "scripts/real-timers.ts"), join(ROOT, "scripts/refuse-old-node.ts")],
+    define: { ...COMMON.define, NODE_VERSION_MIN },
     banner: { js: REQUIRE_BANNER },
   });
 
@@ -152,7 +154,7 @@ const readPage = (out: string) =>
 async function buildPrograms(out: string): Promise<void> {
   const folder = join(out, "program");
   const parts = await buildParts(folder);
-  const define = { "import.meta.dirname": "__dirname", NODE_VERSION_MIN: JSON.stringify(engines.node.replace(">=", "")) };
+  const define = { "import.meta.dirname": "__dirname", NODE_VERSION_MIN };
   const loader = await bundleWhole(join(ROOT, "src/lib/host/start/load.ts"), { define });
   writeFileSync(join(folder, "load.cjs"), loader);
   const files = new Map<string, string | Buffer>([...parts, ...readPage(out)]);

@@ -32,3 +32,8 @@ test("the manual, the workflows and the image name the version that the package 
   expect(readFileSync("README.md", "utf8")).toContain(`Node.js ${least} or later`);
   expect(readFileSync(".github/workflows/tests.yml", "utf8")).toContain(`node: ["${least}.0", `);
 });
+
+test.each(["trimast", "trimast/kv", "trimast/client", "trimast/testing"])("an import of %s refuses an old Node.js", async (entry) => {
+  const program = `Object.defineProperty(process.versions, "node", { value: "26.2.0" }); import("${entry}")`;
+  await expect(promisify(execFile)(process.execPath, ["-e", program])).rejects.toThrow("needs Node.js 26.14 or later");
+});
