@@ -1,3 +1,5 @@
+// Records the data directory that a release's `init` creates: machine.json, settings.yaml and the member's data. This needs root, because
+// the machine runs in its own network namespace.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Fleet } from "../kit/fleet.ts";
