@@ -5,7 +5,8 @@ import { parseArgs } from "node:util";
 import { runTools } from "../journey/tools/run.ts";
 import { RUN_SEED } from "../kit/seeds.ts";
 import { runApplications } from "../libraries/applications/run.ts";
-import { runBugs } from "../libraries/bugs/run.ts";
+import { runBugs, timeSystem } from "../libraries/bugs/run.ts";
+import { runScheduler } from "../libraries/bugs/scheduler.ts";
 import { runExperience } from "../libraries/experience/run.ts";
 import { runLibraries } from "../libraries/run.ts";
 import { runPlanted } from "../planted/run.ts";
@@ -237,9 +238,16 @@ async function planted(): Promise<void> {
   process.stdout.write(`${wrong.join("\n") || "each bug is found, and no twin is blamed"}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
+function abortOnExit(): AbortSignal {
+  const stopping = new AbortController();
+  process.once("exit", () => stopping.abort());
+  return stopping.signal;
+}
 async function libraries(): Promise<void> {
   const { text, wrong } = await runLibraries({
     ...common,
+    folder: values.folder,
+    signal: abortOnExit(),
     names: positionals.slice(1),
     only: values.only?.split(","),
     faults: Number(values.faults ?? 50),
@@ -255,14 +263,21 @@ async function experience(): Promise<void> {
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
 async function bugs(): Promise<void> {
-  const { text, wrong } = await runBugs({
+  const [, ...names] = positionals;
+  const options = {
     ...common,
-    names: positionals.slice(1),
-    faults: values.only ?? "all",
+    names,
+    faults: values.only ?? (names[0] === "timing" ? "all,pause@holder" : "all"),
     seeds: Number(values.seeds ?? 1),
-    setup: values.setup ?? "plain",
-  });
-  process.stdout.write(`${text}\n${wrong.join("\n") || "enough bugs are named, and no correct client fails"}\n`);
+    setups: (values.setup ?? "plain").split(","),
+    folder: values.folder,
+    signal: abortOnExit(),
+  };
+  const jobCounts = (values.workers ?? "1,4").split(",").map(Number);
+  const { text, wrong } = await (names[0] === "timing"
+    ? timeSystem(options, jobCounts)
+    : (names[0] === "scheduler" ? runScheduler : runBugs)(options));
+  process.stdout.write(`${text}\n${wrong.join("\n") || "each verdict is the expected one"}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
 async function applications(): Promise<void> {

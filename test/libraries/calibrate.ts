@@ -1,21 +1,34 @@
 // Checks the watch findings of `run --chaos` against the events that the clients actually received.
 
-import { execFile } from "node:child_process";
-import { resolve } from "node:path";
-import { promisify } from "node:util";
-import type { ChaosJson } from "../../src/cli/chaos/json.ts";
-import { PROGRAM } from "../kit/api.ts";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Plan } from "./driver.ts";
 import { installClient } from "./install.ts";
-import { RESULT_MARKER, type Side, type WatcherRecord } from "./record.ts";
+import { listScopes, type Side, type WatcherRecord } from "./record.ts";
 import { type Finding, findDisagreements, parseFindings } from "./report.ts";
+import {
+  ENDPOINTS,
+  IN_JOB_FOLDER,
+  type Ran,
+  runInFolder,
+  toNodeCommand,
+  toReadyFlags,
+  toServiceFlags,
+  toShell,
+  withFolder,
+} from "./services.ts";
 import type { Subject } from "./subjects.ts";
 
 /** `run` reports a watch that has not been reopened for this long. */
 const DEAF_MS = 30_000;
-const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
-/** This wrapper suspends `run` before its first fault. The driver might start too slowly to do that itself. */
-const HOLD_PARENT = ["sh", "-c", 'kill -STOP $PPID; exec "$@"', "sh"];
+const field = (list: string, number: number): string => `$(echo "${list}" | cut -d, -f${number})`;
+/** The relay has one address for the API, so a watcher that is pinned to a master bypasses it. */
+const API_URLS = `$(grep -o '"apiUrl": *"[^"]*' "$TRIMAST_DATA_DIR/cluster.json" | cut -d'"' -f4 | paste -sd, -)`;
+/** These are the endpoints for each of `listScopes`, as words of the shell. */
+const WATCHED_AT: Readonly<Record<Side, readonly string[]>> = {
+  store: [...[1, 2, 3].map((n) => field(ENDPOINTS.store, n)), ENDPOINTS.store, [3, 2, 1].map((n) => field(ENDPOINTS.store, n)).join()],
+  api: [...[1, 2, 3].map((n) => field(API_URLS, n)), ENDPOINTS.api, ENDPOINTS.api],
+};
 
 export interface Outcome {
   readonly subject: Subject;
@@ -24,10 +37,7 @@ export interface Outcome {
   readonly disagreements: readonly string[];
 }
 
-export interface Calibration {
-  /** The text that `run --chaos` printed. */
-  readonly report: string;
-  readonly json: ChaosJson;
+export interface Calibration extends Ran {
   readonly outcomes: readonly Outcome[];
 }
 
@@ -36,33 +46,32 @@ interface CalibrationOptions {
   readonly subjects: readonly Subject[];
   readonly seed: number;
   readonly kills: number;
+  readonly folder?: string | undefined;
   readonly signal: AbortSignal;
 }
 
-/** Starts a driver under `trimast run`, with its plan as JSON. The driver prints its result as one line. */
-export function runDriver(entry: string, plan: unknown, flags: readonly string[], signal: AbortSignal) {
-  const driver = [process.execPath, resolve(entry), JSON.stringify(plan)];
-  // The clients have bugs, and the driver's own writes bypass the relay, so the run's exit code would say nothing.
-  const run = ["run", "--no-recording", "--no-strict", "--no-require-verdict", "-o", "json", ...flags];
-  const running = promisify(execFile)(process.execPath, [PROGRAM, ...run, "--", ...HOLD_PARENT, ...driver], {
-    env: { ...process.env, NO_COLOR: "1" },
-    maxBuffer: OUTPUT_BYTES_MAX,
-    signal,
-  });
-  const ended = running.then(({ stdout, stderr }) => {
-    const [line = "", result = ""] = new RegExp(`^${RESULT_MARKER}(.*)\n`, "m").exec(stderr) ?? [];
-    return { json: JSON.parse(stdout) as ChaosJson, result: JSON.parse(result) as unknown, report: stderr.replace(line, "") };
-  });
-  return { child: running.child, ended };
+function listServiceFlags(subject: Subject): readonly string[] {
+  const watchers = listScopes(subject.name, subject.side).map((scope, i) => `"${scope}=${WATCHED_AT[subject.side][i]}"`);
+  return toServiceFlags(subject.name, `${toShell(installClient(subject))} ${watchers.join(" ")}`);
 }
 
-/** Runs store clients or API clients together in one `run --chaos`, each on its own keys. */
-export async function calibrate({ side, subjects, seed, kills, signal }: CalibrationOptions): Promise<Calibration> {
-  const clients = subjects.map((subject) => ({ name: subject.name, command: installClient(subject), isDeaf: subject.bug === "deaf" }));
+/** Runs store clients or API clients as the services of one `run --chaos`, each on its own keys. */
+export async function calibrate({ side, subjects, seed, kills, folder: keptIn, signal }: CalibrationOptions): Promise<Calibration> {
+  const clients = subjects.map(({ name, bug }) => ({ name, isDeaf: bug === "deaf" }));
   const plan: Plan = { side, clients, kills, afterFirstKillMs: clients.some(({ isDeaf }) => isDeaf) ? DEAF_MS : 0 };
-  const flags = [...(side === "store" ? ["--roles", "store"] : ["--nodes", "0"]), "--chaos", `${seed}`];
-  const { json, result, report } = await runDriver("test/libraries/driver.ts", plan, flags, signal).ended;
-  const [allRecords, allFindings] = [result as readonly WatcherRecord[], parseFindings(json)];
+  const args = [
+    ...[...(side === "store" ? ["--roles", "store"] : ["--nodes", "0"]), "--chaos", `${seed}`],
+    ...toReadyFlags('[ -e "$RECORDS/started" ]'),
+    ...subjects.flatMap(listServiceFlags),
+    ...["--", "sh", "-c", `${IN_JOB_FOLDER} exec ${toShell(toNodeCommand("test/libraries/driver.ts", JSON.stringify(plan)))}`],
+  ];
+  const { json, report, allRecords } = await withFolder(keptIn, `short-${side}-${seed}`, async (folder) => {
+    const ran = await runInFolder(args, { folder, signal });
+    const file = join(folder, "job-1", "watchers.json");
+    if (!existsSync(file)) throw new Error(ran.report);
+    return { ...ran, allRecords: JSON.parse(readFileSync(file, "utf8")) as readonly WatcherRecord[] };
+  });
+  const allFindings = parseFindings(json);
   const outcomes = subjects.map((subject) => {
     const records = allRecords.filter(({ client }) => client === subject.name);
     const findings = allFindings.filter(({ scope }) => records.some((record) => record.scope === scope));

@@ -1,5 +1,5 @@
 // Plays the long faults on each library, as it is commonly used and with the settings that the manual says it needs.
-import { playUntilAllMet, type Result } from "./bugs/play.ts";
+import { type PlayOptions, playUntilAllMet, type Result } from "./bugs/play.ts";
 import { formatResults, listFalseFailures, listProblems } from "./bugs/verdicts.ts";
 import { installClient } from "./install.ts";
 import type { Subject } from "./subjects.ts";
@@ -12,24 +12,23 @@ export const LONG_RUNS = {
 } as const;
 
 function listDisagreements(result: Result): readonly string[] {
-  const { name, harms, hasCaughtUp, failures, warnings } = result;
-  const isUnreported = (harms.includes("skipped") || !hasCaughtUp) && failures.length + warnings.length === 0;
+  const { name, harms, hasCaughtUp, failures, notJudged, warnings } = result;
+  const isUnreported = (harms.includes("skipped") || !hasCaughtUp) && failures.length + notJudged.length + warnings.length === 0;
   return isUnreported ? [`${name} is not reported: ${harms.join(", ")}`] : listFalseFailures(result);
 }
 
 export async function playLongFaults(
   run: keyof typeof LONG_RUNS,
   subjects: readonly Subject[],
-  options: { readonly seed: number; progress(line: string): void },
+  options: Pick<PlayOptions, "seed" | "folder" | "signal" | "progress">,
 ) {
   const { isHardened, faults } = LONG_RUNS[run];
   const participants = subjects.map((subject) => {
     const command = [...(isHardened ? ["env", "HARDENED=1"] : []), ...installClient(subject)];
-    return { name: subject.name, side: subject.side, agent: subject.agent, watches: true, command };
+    return { name: subject.name, side: subject.side, watches: true, mayStall: !isHardened, command };
   });
-  const stopping = new AbortController();
-  process.once("exit", () => stopping.abort());
-  const { report, results } = await playUntilAllMet(participants, { ...options, faults, signal: stopping.signal });
+  const { report, results, exitCodes } = await playUntilAllMet(participants, { ...options, faults, isChecked: isHardened });
   const wrong = results.flatMap(isHardened ? listProblems : listDisagreements);
+  if (isHardened && exitCodes.some((code) => code !== 0)) wrong.push(`the run exited with ${exitCodes.join(", ")}`);
   return { text: [report, `${run}:`, formatResults(results)].join("\n"), wrong: wrong.map((line) => `${run}: ${line}`) };
 }

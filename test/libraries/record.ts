@@ -78,5 +78,6 @@ export function compareWithHistory(receipts: readonly Receipt[], history: readon
   };
 }
 
-/** A driver's output is mixed with the report, so the line with its result begins with this. */
-export const RESULT_MARKER = "result of the driver: ";
+/** One watcher is pinned to each master, so that every kill breaks a watch. Two more can fail over, and share their keys. */
+export const listScopes = (client: string, side: Side): readonly string[] =>
+  ["m1", "m2", "m3", "any", "any"].map((name) => (side === "api" ? `${client}-${name}` : `${client}/${name}/`));

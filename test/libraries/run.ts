@@ -18,6 +18,8 @@ interface LibrariesOptions {
   /** The number of short faults. */
   readonly faults: number;
   readonly seed: number;
+  readonly folder: string | undefined;
+  readonly signal: AbortSignal;
   progress(line: string): void;
 }
 
@@ -50,14 +52,16 @@ function toRow(subject: Subject, outcomes: readonly Outcome[]): readonly string[
 }
 
 /** Injects at least `faults` faults. A seed with more kills than usual ends its run early, so the next seed supplies the rest. */
-async function playFaults(side: Side, all: readonly Subject[], faults: number, seed: number): Promise<readonly Calibration[]> {
+async function playFaults(
+  side: Side,
+  all: readonly Subject[],
+  { faults, seed, folder, signal }: LibrariesOptions,
+): Promise<readonly Calibration[]> {
   const subjects = all.filter((subject) => subject.side === side);
-  const stopping = new AbortController();
-  process.once("exit", () => stopping.abort());
   const calibrations: Calibration[] = [];
   for (let left = faults; left > 0;) {
     const kills = Math.ceil(left / FAULTS_PER_KILL);
-    const calibration = await calibrate({ side, subjects, seed: seed + calibrations.length, kills, signal: stopping.signal });
+    const calibration = await calibrate({ side, subjects, seed: seed + calibrations.length, kills, folder, signal });
     calibrations.push(calibration);
     left -= calibration.json.faults.length || left;
   }
@@ -65,10 +69,10 @@ async function playFaults(side: Side, all: readonly Subject[], faults: number, s
 }
 
 /** The clients of the store share one cluster, and those of the API another. */
-async function playShortFaults(all: readonly Subject[], { faults, seed, progress }: LibrariesOptions) {
-  progress(`playing at least ${faults} faults`);
+async function playShortFaults(all: readonly Subject[], options: LibrariesOptions) {
+  options.progress(`playing at least ${options.faults} faults`);
   const sides = [...new Set(all.map(({ side }) => side))];
-  const calibrations = (await Promise.all(sides.map((side) => playFaults(side, all, faults, seed)))).flat();
+  const calibrations = (await Promise.all(sides.map((side) => playFaults(side, all, options)))).flat();
   const outcomes = calibrations.flatMap((calibration) => calibration.outcomes);
   const reports = calibrations.map(({ report }) => report);
   return {

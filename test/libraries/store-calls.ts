@@ -16,7 +16,7 @@ export function readTlsFiles(): Record<"ca" | "cert" | "key", Buffer> | undefine
   return ca && cert && key && { ca, cert, key };
 }
 
-/** The driver sets this variable if the store has users. */
+/** The setup sets this variable if the store has users. */
 function withToken(metadata: grpc.Metadata): grpc.Metadata {
   const token = process.env["STORE_TOKEN"];
   if (token !== undefined) metadata.set("token", token);

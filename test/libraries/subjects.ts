@@ -6,8 +6,6 @@ export interface Subject {
   /** A key of STORE_WAYS or API_WAYS, or the name of a directory in `clients`. */
   readonly name: string;
   readonly side: Side;
-  /** The start of the User-Agent that the library sends, if that is not its name. */
-  readonly agent?: string;
   /** The deliberate bug that the report must find in this client. */
   readonly bug?: "skips" | "loses deletions" | "deaf";
   /** `build` and `command` use a copy of the client's directory. Node.js clients have neither. */
@@ -40,9 +38,9 @@ export const JAVA = {
 const RUST = { build: [["cargo", "build", "--quiet"]], command: (folder: string) => [`${folder}/target/debug/watcher`] };
 
 const NODE_LIBRARIES: readonly NodeSubject[] = [
-  { name: "grpc-js", side: "store", agent: "grpc-node-js" },
+  { name: "grpc-js", side: "store" },
   { name: "etcd3", side: "store" },
-  { name: "client-node", side: "api", agent: "node-fetch" },
+  { name: "client-node", side: "api" },
 ];
 
 const OWN_CLIENTS: readonly NodeSubject[] = [
@@ -63,12 +61,12 @@ export const NODE_SUBJECTS: readonly Subject[] = [...NODE_LIBRARIES, ...OWN_CLIE
 
 export const LIBRARIES: readonly Subject[] = [
   ...NODE_LIBRARIES,
-  { name: "etcd-go", side: "store", agent: "grpc-go", ...GO },
-  { name: "client-go", side: "api", agent: "watcher", ...GO },
-  { name: "etcd3-python", side: "store", agent: "grpc-python", ...PYTHON },
-  { name: "kubernetes-python", side: "api", agent: "OpenAPI-Generator", ...PYTHON },
-  { name: "jetcd", side: "store", agent: "grpc-java", ...JAVA },
-  { name: "etcd-client-rust", side: "store", agent: "tonic", ...RUST },
+  { name: "etcd-go", side: "store", ...GO },
+  { name: "client-go", side: "api", ...GO },
+  { name: "etcd3-python", side: "store", ...PYTHON },
+  { name: "kubernetes-python", side: "api", ...PYTHON },
+  { name: "jetcd", side: "store", ...JAVA },
+  { name: "etcd-client-rust", side: "store", ...RUST },
 ];
 
 export const SUBJECTS: readonly Subject[] = [...LIBRARIES, ...OWN_CLIENTS];

@@ -56,10 +56,10 @@ function listProblems(
 ): string[] {
   const end = application?.end;
   if (end?.kind !== "covered" && end?.kind !== "failed") return ["the run reached no verdict"];
-  const failures = findings.filter(({ level }) => level === "failure").map(({ kind }) => kind);
+  const failures = findings.filter(({ level }) => level === "failure").map(({ kind, cause }) => cause ?? kind);
   const reported = [
     ...failures,
-    ...findings.map(({ kind }) => kind),
+    ...findings.map(({ kind, cause }) => cause ?? kind),
     ...faults.filter(({ hadEffect }) => hadEffect).map(({ name }) => name),
   ];
   const ownRecord = end.kind === "failed" ? `${record}\n${end.output}` : record;

@@ -1,12 +1,13 @@
 import type { Watcher } from "../clients/node/watcher.ts";
+import type { Side } from "../record.ts";
 
 export const WORK_EVERY_MS = 800;
 export const RETRY_MS = 300;
 export const LEASE_SECONDS = 8;
 
-/** What a client gets from the driver. It keeps its own record of the truth with `record`, `progress` and `harm`. */
+/** What a client gets when it starts. It keeps its own record of the truth with `record`, `progress` and `harm`. */
 export interface Context<Bug extends string = never> extends Watcher {
-  /** The client sends this as its User-Agent, by which the report tells clients apart. */
+  /** The client sends this as its User-Agent. */
   readonly name: string;
   /** The correct twin has none. */
   readonly bug?: Bug | undefined;
@@ -19,3 +20,6 @@ export interface Context<Bug extends string = never> extends Watcher {
 }
 
 export type Harm = "skipped" | "repeated" | "stalled" | "stale read" | "stored twice" | "flooded" | "wrote without its lock";
+
+/** Returns the key prefix or the namespace of a client. */
+export const scopeOf = ({ name, side }: { readonly name: string; readonly side: Side }): string => (side === "api" ? name : `${name}/`);

@@ -1,145 +1,115 @@
-// This is the command under `run --chaos --faults`. It takes its Participants as JSON, and prints a Truth for each once its input closes.
-import { once } from "node:events";
-import { readFileSync } from "node:fs";
+// This is the load beside the clients. It takes its Participants as JSON, changes what they watch, and follows their records.
+import { renameSync, statSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { lastSeen } from "../../kit/until.ts";
-import { startClientProcess } from "../client-process.ts";
-import { printResult, readCluster, resumeFaults } from "../held-run.ts";
+import { readCluster } from "../cluster.ts";
 import { compareWithHistory, parseReceipt, type Receipt, type Side } from "../record.ts";
+import { followRecord, inJobFolder } from "../services.ts";
 import { ApiWriter, storeWriter, type Writer } from "../writers.ts";
-import type { Context, Harm } from "./context.ts";
-import { turnOnUsers } from "./setups.ts";
-import { findRow, type Participant, scopeOf } from "./table.ts";
+import { type Harm, scopeOf } from "./context.ts";
+import type { Participant } from "./table.ts";
 
 const FEED_EVERY_MS = 600;
-/** A longer interval between two of the driver's own writes is an outage, which does not count against a client. */
+const FOLLOW_EVERY_MS = 200;
+/** A longer interval between two of the load's own writes is an outage, which does not count against a client. */
 const FEED_GAP_MS_MAX = 4_000;
 const FEED_CALL_MS_MAX = 2_500;
-const NOTABLE_GAP_MS = 15_000;
-const START_MS_MAX = 300_000;
-const CATCH_UP_MS_MAX = 120_000;
 
 /** A client's own record of a run. */
 export interface Truth {
   readonly harms: readonly Harm[];
   /** The longest time in which the cluster took writes, and the client made no progress. */
   readonly longestStallMs: number;
-  /** Whether the client still made progress at the end. */
+  /** Whether the client made progress after the last check had begun. */
   readonly hasCaughtUp: boolean;
 }
 
-export interface Plan {
-  readonly participants: readonly Participant[];
-  readonly hasUsers: boolean;
-}
-
-const { participants, hasUsers } = JSON.parse(process.argv[2] as string) as Plan;
-const { spec } = readCluster();
-const storeUrls = spec.masters.map(({ clientUrls }) => clientUrls[0] as string);
-if (hasUsers) Object.assign(process.env, await turnOnUsers(storeUrls));
-/** The clients take the addresses that any command gets, which lead through the relay. Only the driver's own writes bypass it. */
-function findRelayedEndpoints(side: Side): readonly string[] {
-  if (side === "store") return (process.env["ETCD_ENDPOINTS"] as string).split(",");
-  return [/server: "?([^\s"]+)/.exec(readFileSync(process.env["KUBECONFIG"] as string, "utf8"))?.[1] as string];
-}
+const participants = JSON.parse(process.argv[2] as string) as readonly Participant[];
 const scopesOf = (side: Side, watches: boolean): string[] =>
   participants.filter((one) => one.side === side && one.watches === watches).map(scopeOf);
 
-const storeFeeder = storeWriter(storeUrls, scopesOf("store", true), FEED_CALL_MS_MAX);
+const storeFeeder = storeWriter((process.env["ETCD_ENDPOINTS"] as string).split(","), scopesOf("store", true), FEED_CALL_MS_MAX);
 const feeders: Writer[] = participants.some(({ side }) => side === "store") ? [storeFeeder] : [];
 if (participants.some(({ side }) => side === "api")) {
-  const apiUrls = spec.masters.map(({ apiUrl }) => apiUrl as string);
+  const apiUrls = readCluster().spec.masters.map(({ apiUrl }) => apiUrl as string);
   feeders.push(await new ApiWriter(apiUrls, scopesOf("api", true), "witness").start(scopesOf("api", false)));
 }
 /** The time for which the cluster has taken writes. */
 let servedMs = 0;
-let isFeeding = true;
 
-async function feed(feeder: Writer): Promise<void> {
-  for (let step = 0; isFeeding; step++) {
+/** Its readers never see half of the text. */
+function publish(name: string, text: string): void {
+  writeFileSync(inJobFolder(`${name}.new`), text);
+  renameSync(inJobFolder(`${name}.new`), inJobFolder(name));
+}
+const modifiedMs = (name: string): number => statSync(inJobFolder(name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+
+async function feed(feeder: Writer): Promise<never> {
+  for (let step = 0; ; step++) {
     const startMs = Date.now();
     await Promise.all([feeder.write(step), sleep(FEED_EVERY_MS)]);
-    const tookMs = Date.now() - startMs;
-    if (feeder === feeders[0]) servedMs += Math.min(tookMs, FEED_GAP_MS_MAX);
-    if (tookMs > NOTABLE_GAP_MS)
-      console.error(`    the driver could not write to the ${feeder === storeFeeder ? "store" : "API"} for ${tookMs} ms`);
+    if (feeder === feeders[0]) servedMs += Math.min(Date.now() - startMs, FEED_GAP_MS_MAX);
+    if (feeder === storeFeeder) publish("revision", `${feeder.history.at(-1)?.revision ?? 0}`);
   }
-  await feeder.close();
 }
 
 class ClientRecord {
-  readonly participant: Participant;
-  lastProgressMs = Number.NEGATIVE_INFINITY;
-  #longestStallMs = 0;
+  readonly #participant: Participant;
+  readonly #readLines: () => readonly string[];
   readonly #receipts: Receipt[] = [];
   readonly #harms = new Set<Harm>();
+  #lastProgressMs: number | undefined;
+  #longestStallMs = 0;
 
   constructor(participant: Participant) {
-    this.participant = participant;
+    this.#participant = participant;
+    this.#readLines = followRecord(participant.name);
   }
 
-  start(): this {
-    const { name, side, command } = this.participant;
-    const context: Context = {
-      name,
-      scope: scopeOf(this.participant),
-      endpoints: findRelayedEndpoints(side),
-      record: (kind, revision, key = "") => this.#receive({ kind, revision, key, atMs: Date.now() }),
-      progress: () => this.#noteProgress(),
-      harm: (kind) => this.#harms.add(kind),
-      knownRevision: () => storeFeeder.history.at(-1)?.revision ?? 0,
-    };
-    if (command === undefined) void findRow(name).run?.(context);
-    else startClientProcess(name, [...command, `${context.scope}=${context.endpoints.join()}`], (line) => this.#readLine(line));
-    return this;
+  /** The harms are published before the progress, so a check that has seen the progress also sees the harms that came with it. */
+  follow(): void {
+    const { name } = this.#participant;
+    const [harmCount, receiptCount] = [this.#harms.size, this.#receipts.length];
+    const hasProgress = this.#readLines().filter((line) => this.#readLine(line)).length > 0;
+    if (this.#receipts.length > receiptCount) this.#compare();
+    if (this.#harms.size > harmCount) publish(`${name}.harms`, `${[...this.#harms].join("\n")}\n`);
+    this.#longestStallMs = Math.max(this.#longestStallMs, servedMs - (this.#lastProgressMs ?? servedMs));
+    if (!hasProgress) return;
+    this.#lastProgressMs = servedMs;
+    writeFileSync(inJobFolder(`${name}.progress`), `${servedMs}`);
   }
 
-  conclude(lastFaultMs: number): Truth {
-    const [scope, firstRevision] = [scopeOf(this.participant), this.#receipts[0]?.revision ?? 0];
-    const changes = feeders.flatMap(({ history }) => history).filter((change) => change.scope === scope && change.revision > firstRevision);
+  conclude(): Truth {
+    const hasCaughtUp = modifiedMs(`${this.#participant.name}.progress`) > modifiedMs("checked");
+    return { harms: [...this.#harms], longestStallMs: this.#longestStallMs, hasCaughtUp };
+  }
+
+  /** Returns whether the line shows progress. */
+  #readLine(line: string): boolean {
+    if (line === "progress") return true;
+    if (line.startsWith("harm ")) {
+      this.#harms.add(line.slice("harm ".length) as Harm);
+      return false;
+    }
+    this.#receipts.push(parseReceipt(line));
+    return this.#receipts.at(-1)?.kind !== "list";
+  }
+
+  #compare(): void {
+    const [scope, firstRevision] = [scopeOf(this.#participant), this.#receipts[0]?.revision ?? 0];
+    const history = feeders.at(this.#participant.side === "store" ? 0 : -1)?.history ?? [];
+    const changes = history.filter((change) => change.scope === scope && change.revision > firstRevision);
     const { skipped, repeated } = compareWithHistory(this.#receipts, changes);
     if (skipped.length > 0) this.#harms.add("skipped");
     if (repeated > 0) this.#harms.add("repeated");
-    const longestStallMs = Math.max(this.#longestStallMs, servedMs - this.lastProgressMs);
-    return { harms: [...this.#harms], longestStallMs, hasCaughtUp: this.lastProgressMs > lastFaultMs };
-  }
-
-  #readLine(line: string): void {
-    if (line === "progress") this.#noteProgress();
-    else if (line.startsWith("harm ")) this.#harms.add(line.slice("harm ".length) as Harm);
-    else this.#receive(parseReceipt(line));
-  }
-
-  #receive(receipt: Receipt): void {
-    this.#receipts.push(receipt);
-    if (receipt.kind !== "list") this.#noteProgress();
-  }
-
-  #noteProgress(): void {
-    if (this.lastProgressMs >= 0) this.#longestStallMs = Math.max(this.#longestStallMs, servedMs - this.lastProgressMs);
-    this.lastProgressMs = servedMs;
   }
 }
 
-/** Returns the names of the clients that made no progress in time. */
-function waitForProgress(awaited: readonly ClientRecord[], limitMs: number): Promise<readonly string[]> {
-  const sinceMs = servedMs;
-  const listSilent = () => awaited.filter(({ lastProgressMs }) => lastProgressMs <= sinceMs).map(({ participant }) => participant.name);
-  const time = { nowMs: () => servedMs, sleep };
-  return lastSeen(listSilent, ({ length }) => length === 0, { timeoutMs: limitMs, everyMs: FEED_EVERY_MS, time });
-}
-
-const feeding = Promise.all(feeders.map(feed));
-const records = participants.map((participant) => new ClientRecord(participant).start());
-const silent = await waitForProgress(records, START_MS_MAX);
-if (silent.length > 0) throw new Error(`no progress before the first fault: ${silent.join(", ")}`);
-resumeFaults();
-await once(process.stdin.resume(), "end");
-const lastFaultMs = servedMs;
-await waitForProgress(
-  records.filter(({ participant }) => !participant.mayStall),
-  CATCH_UP_MS_MAX,
-);
-isFeeding = false;
-await feeding;
-printResult(records.map((record) => record.conclude(lastFaultMs)));
+const records = participants.map((participant) => new ClientRecord(participant));
+setInterval(() => {
+  for (const record of records) record.follow();
+}, FOLLOW_EVERY_MS);
+process.on("SIGTERM", () => {
+  publish("truths.json", JSON.stringify(records.map((record) => record.conclude())));
+  process.exit();
+});
+await Promise.all(feeders.map(feed));

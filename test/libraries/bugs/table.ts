@@ -3,20 +3,17 @@ import type { Side } from "../record.ts";
 import { createJobs, watchConfigMaps, writeAsLeader } from "./api-clients.ts";
 import type { Context, Harm } from "./context.ts";
 import { lockWithModel, watchWithModel } from "./model-clients.ts";
-import * as shipped from "./shipped-clients.ts";
 import { enqueueJobs, pollKey, watchKeys, writeUnderLock } from "./store-clients.ts";
 
 /** A client in a run with long faults. */
 export interface Participant {
   readonly name: string;
   readonly side: Side;
-  /** If true, the driver keeps changing the client's scope. */
+  /** If true, the load keeps changing the client's scope. */
   readonly watches: boolean;
-  /** The start of its User-Agent, if that is not its name. */
-  readonly agent?: string | undefined;
-  /** The command of a library's client. Those of this table run in the driver's process. */
+  /** The command of a library's client. Those of this table are started by `client.ts`. */
   readonly command?: readonly string[];
-  /** The driver does not wait for such a client to catch up. */
+  /** The run does not wait long for such a client to catch up. */
   readonly mayStall?: boolean;
 }
 
@@ -53,8 +50,6 @@ function withBugs<Name extends string>(twin: Participant, run: (context: Context
 }
 
 const SKIPS = bug("watch-drop", "skipped", "skipped");
-/** `trimast/kv` and the command line send the default of grpc-js. */
-const GRPC_JS = "grpc-node-js";
 
 export const ROWS: readonly Row[] = [
   ...withBugs({ name: "watcher", side: "store", watches: true }, watchKeys, {
@@ -76,7 +71,7 @@ export const ROWS: readonly Row[] = [
     "repeats-write": bug("lost-response", "stored twice", "duplicate write"),
     "no-backoff": bug("overload", "flooded", "no backoff"),
   }),
-  ...withBugs({ name: "holder", side: "store", watches: false }, writeUnderLock, {
+  ...withBugs({ name: "lock-holder", side: "store", watches: false }, writeUnderLock, {
     "lost-keep-alive": bug("kill", "wrote without its lock", "keep-alive not reopened"),
     "no-fence": bug("lease-loss", "wrote without its lock", "unfenced write"),
   }),
@@ -91,13 +86,29 @@ export const ROWS: readonly Row[] = [
   ...withBugs({ name: "api-leader", side: "api", watches: false }, writeAsLeader, {
     "leads-on": bug("lease-loss", "wrote without its lock", "unfenced write"),
   }),
-  { name: "model-watch", side: "store", watches: true, agent: "model-client", isPlainOnly: true, run: watchWithModel },
-  { name: "model-lock", side: "store", watches: false, agent: "model-client", isPlainOnly: true, run: lockWithModel },
-  { name: "kv-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithKv },
-  { name: "kv-lock", side: "store", watches: false, agent: GRPC_JS, run: shipped.lockWithKv },
-  { name: "command-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithCommand },
-  { name: "client-informer", side: "api", watches: true, run: shipped.watchWithInformer },
-  { name: "client-create", side: "api", watches: false, run: shipped.createWithClient },
+  { name: "model-watch", side: "store", watches: true, isPlainOnly: true, run: watchWithModel },
+  { name: "model-lock", side: "store", watches: false, isPlainOnly: true, run: lockWithModel },
+  // Each client has a process of its own, which loads a shipped library only if it uses that.
+  { name: "kv-watch", side: "store", watches: true, run: async (context) => (await import("./shipped-store.ts")).watchWithKv(context) },
+  { name: "kv-lock", side: "store", watches: false, run: async (context) => (await import("./shipped-store.ts")).lockWithKv(context) },
+  {
+    name: "command-watch",
+    side: "store",
+    watches: true,
+    run: async (context) => (await import("./shipped-store.ts")).watchWithCommand(context),
+  },
+  {
+    name: "client-informer",
+    side: "api",
+    watches: true,
+    run: async (context) => (await import("./shipped-api.ts")).watchWithInformer(context),
+  },
+  {
+    name: "client-create",
+    side: "api",
+    watches: false,
+    run: async (context) => (await import("./shipped-api.ts")).createWithClient(context),
+  },
   ...CORRECT_PROGRAMS,
 ];
 
@@ -106,5 +117,3 @@ export function findRow(name: string): Row {
   if (row === undefined) throw new Error(`no client ${name}; there are: ${ROWS.map((known) => known.name).join(", ")}`);
   return row;
 }
-
-export const scopeOf = ({ name, side }: Participant): string => (side === "api" ? name : `${name}/`);

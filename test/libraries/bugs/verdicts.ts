@@ -10,7 +10,8 @@ const STALL_MS_MAX = 80_000;
 export function isNamed({ name, bug }: Row, results: readonly Result[]): boolean {
   const [own, twin] = [name, bug?.twin].map((wanted) => results.find((result) => result.name === wanted));
   if (bug === undefined || own === undefined || twin === undefined) return false;
-  const has = ({ failures, warnings }: Result, kind: string): boolean => failures.includes(kind) || warnings.includes(kind);
+  const has = ({ failures, notJudged, warnings, observations }: Result, kind: string): boolean =>
+    [...failures, ...notJudged, ...warnings, ...observations].includes(kind);
   return own.harms.includes(bug.harm) && bug.findings.some((kind) => has(own, kind) && !has(twin, kind));
 }
 
@@ -27,11 +28,21 @@ export function listProblems({ name, failures, harms, hasCaughtUp, longestStallM
 export const listFalseFailures = ({ name, failures, harms }: Result): readonly string[] =>
   harms.length > 0 ? [] : failures.map((kind) => `${name} is blamed, although its own record shows no harm: ${kind}`);
 
+export const listWarnings = ({ name, warnings }: Result): readonly string[] => warnings.map((kind) => `${name} has the warning: ${kind}`);
+
+/** A check that holds answers what the run could not judge. */
+export const passesWithCheck = ({ code, failsCheck }: Result): boolean => code !== 1 && !failsCheck;
+
 export function formatResults(results: readonly Result[]): string {
-  const rows = results.map(({ name, harms, longestStallMs, failures, warnings }) => [
+  const rows = results.map(({ name, code, failsCheck, harms, longestStallMs, failures, notJudged, warnings, observations }) => [
     name,
+    `${code}`,
+    failsCheck ? "fails" : "holds",
     formatShortDuration(longestStallMs),
-    ...[harms, failures, warnings].map((kinds) => kinds.join(", ") || "-"),
+    ...[harms, failures, notJudged, warnings, observations].map((kinds) => kinds.join(", ") || "-"),
   ]);
-  return table([["CLIENT", "LONGEST STALL", "OWN RECORD", "FAILURES", "WARNINGS"], ...rows], "");
+  return table(
+    [["CLIENT", "CODE", "CHECK", "LONGEST STALL", "OWN RECORD", "FAILURES", "NOT JUDGED", "WARNINGS", "OBSERVATIONS"], ...rows],
+    "",
+  );
 }

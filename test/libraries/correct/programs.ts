@@ -1,9 +1,8 @@
-// Correct programs in Node.js, which run in the driver's process.
+// Correct programs in Node.js.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@grpc/grpc-js";
 import { KVService, type WatchResponse, WatchService } from "../../../src/lib/wire/gen/etcd-rpc.ts";
 import { type Context, RETRY_MS, WORK_EVERY_MS } from "../bugs/context.ts";
-import { connectKv } from "../bugs/shipped-clients.ts";
 import { DEADLINE_MS, Masters, PINGS, readResponses, requireLeader } from "../bugs/store-clients.ts";
 import { callUnary, connect, openStream, prefixRange } from "../store-calls.ts";
 
@@ -63,10 +62,4 @@ export async function writeInTurns({ name, scope, endpoints, progress }: Context
     for (const step of ["claims", "results", "receipts"]) await write(Buffer.from(`${scope}${step}/${job}`));
     progress();
   }
-}
-
-/** It only puts, so all reads on its connections are the library's probes. */
-export async function putWithKv({ scope, endpoints, progress }: Context): Promise<void> {
-  const kv = connectKv(endpoints);
-  for (let count = 0; ; count++, await sleep(WORK_EVERY_MS)) await kv.put(`${scope}${count}`, `${count}`).then(progress, () => {});
 }

@@ -3,16 +3,14 @@ import { resolve } from "node:path";
 import type { Row } from "../bugs/table.ts";
 import { installClient } from "../install.ts";
 import { GO } from "../subjects.ts";
-import { consumeWithCheckpoints, fallBackToPolling, putWithKv, writeInTurns } from "./programs.ts";
+import { consumeWithCheckpoints, fallBackToPolling, writeInTurns } from "./programs.ts";
 
 const SOURCES = "test/libraries/correct";
 
-/** Each copy of a Go program adds its number to the name in its User-Agent. */
 const inGo = (name: string, watches = false): Row => ({
   name,
   side: "store",
   watches,
-  agent: name,
   install: () => [...installClient({ name: "programs-go", ...GO }, SOURCES), name],
 });
 const inPython = (name: string, watches = false): Row => ({
@@ -35,5 +33,5 @@ export const CORRECT_PROGRAMS: readonly Row[] = [
   { name: "checkpoints", side: "store", watches: true, run: consumeWithCheckpoints },
   { name: "falls-back", side: "store", watches: true, run: fallBackToPolling },
   { name: "in-turns", side: "store", watches: false, run: writeInTurns },
-  { name: "kv-put", side: "store", watches: false, agent: "grpc-node-js", run: putWithKv },
+  { name: "kv-put", side: "store", watches: false, run: async (context) => (await import("../bugs/shipped-store.ts")).putWithKv(context) },
 ];

@@ -60,11 +60,8 @@ const overGrpc =
 
 const resumeAfter = (step: number): Follow => overGrpc(({ revision, watch }) => watch(revision === 0 ? NO_REVISION : revision + step));
 
-/** The library uses grpc-js, so the report could not tell the two apart by default. */
-const ETCD3_AGENT = { "grpc.primary_user_agent": "etcd3" };
-
 async function followWithEtcd3({ scope, endpoints, record }: Watcher): Promise<void> {
-  const watcher = await new Etcd3({ hosts: [...endpoints], grpcOptions: ETCD3_AGENT }).watch().prefix(scope).create();
+  const watcher = await new Etcd3({ hosts: [...endpoints] }).watch().prefix(scope).create();
   watcher.on("put", (kv) => record("put", Number(kv.mod_revision), kv.key.toString()));
   watcher.on("delete", (kv) => record("delete", Number(kv.mod_revision), kv.key.toString()));
   watcher.on("error", (error) => console.error(scope, error.message));
@@ -76,7 +73,7 @@ const followWithHardenedEtcd3: Follow = (watcher) =>
     const { scope, record } = watcher;
     const client = new Etcd3({
       hosts: endpoint,
-      grpcOptions: { ...ETCD3_AGENT, "grpc.use_local_subchannel_pool": 1 },
+      grpcOptions: { "grpc.use_local_subchannel_pool": 1 },
       defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + PROBE_MS }),
     });
     try {
