@@ -3,14 +3,24 @@ import { nameOf, rowOf, type Setting } from "./kinds.ts";
 
 type Words = Readonly<Record<Setting, string>>;
 
-const C_CORE: Words = { pings: "grpc.keepalive_time_ms", leader: "the metadata hasleader: true", deadline: "a call's deadline or timeout" };
+const PLAIN_GRPC = { leader: "the metadata hasleader: true", deadline: "a call's deadline or timeout" };
 
 /** Names each setting for the store's clients whose User-Agent has that word. etcd's clients send the name of their gRPC library. */
 const LIBRARIES: readonly (readonly [agent: string, library: string, words: Words])[] = [
-  ["grpc-go", "etcd's Go client", { pings: "DialKeepAliveTime", leader: "WithRequireLeader", deadline: "context.WithTimeout" }],
-  ["grpc-java", "jetcd", { pings: "keepaliveTime", leader: "withRequireLeader", deadline: "get with a timeout" }],
+  [
+    "grpc-go",
+    "etcd's Go client",
+    { pings: "DialKeepAliveTime, DialKeepAliveTimeout", leader: "WithRequireLeader", deadline: "context.WithTimeout" },
+  ],
+  ["grpc-java", "jetcd", { pings: "keepaliveTime, keepaliveTimeout", leader: "withRequireLeader", deadline: "get with a timeout" }],
   ["tonic", "etcd-client", { pings: "with_keep_alive", leader: "with_require_leader", deadline: "with_timeout" }],
-  ["", "gRPC", C_CORE],
+  ["grpc-node-js", "grpc-js", { ...PLAIN_GRPC, pings: "grpc.keepalive_time_ms, grpc.keepalive_timeout_ms" }],
+  // The C core waits a minute for the answer to a ping, whatever grpc.keepalive_timeout_ms says, and seldom pings a quiet connection.
+  [
+    "grpc-c/",
+    "gRPC's C core",
+    { ...PLAIN_GRPC, pings: "grpc.keepalive_time_ms, grpc.http2.ping_timeout_ms, grpc.http2.max_pings_without_data: 0" },
+  ],
 ];
 
 export function adviceFor({ client, ...finding }: Pick<Finding, "kind" | "cause" | "client">): string {

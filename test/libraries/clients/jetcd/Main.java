@@ -7,6 +7,7 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -38,7 +39,8 @@ public class Main {
 
   /** After any error, such as a compaction or a master without a leader, it reads and watches again. */
   static Void watchHardened(int watcher, String prefix, String[] endpoints) throws InterruptedException {
-    Client client = Client.builder().endpoints(endpoints).loadBalancerPolicy("round_robin").build();
+    Client client = Client.builder().endpoints(endpoints).loadBalancerPolicy("round_robin")
+        .keepaliveTime(Duration.ofSeconds(10)).keepaliveTimeout(Duration.ofSeconds(TIMEOUT_SECONDS)).build();
     ByteSequence key = ByteSequence.from(prefix, UTF_8);
     for (; ; Thread.sleep(RETRY_MS)) {
       try {
