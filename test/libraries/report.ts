@@ -5,7 +5,7 @@ const PHRASES = {
   skipped: /^skipped (\d+) /,
   deaf: /^never reopened (?:.*\((\d+) watches)?/,
   "would skip": /^gave no revision /,
-  "not judged": /^(\d+) ends? of /,
+  "not judged": /^(?:may have missed events at )?(\d+) ends? of /,
   repeated: /^got (\d+) /,
 } as const;
 type Kind = keyof typeof PHRASES;
