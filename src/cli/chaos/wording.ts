@@ -111,7 +111,7 @@ function listRestarts({ restarts }: ApplicationSummary): readonly string[] {
 }
 
 /** Lists what happened besides the faults, and is no finding about a client. */
-export function listNotes({ masterProblems, application, relay }: ChaosReport): readonly string[] {
+export function listNotes({ masterProblems, application }: ChaosReport): readonly string[] {
   const { notJudged = 0, lastNotJudged } = application?.always ?? {};
   const lastLine = lastNotJudged?.output.split("\n").at(-1);
   return [
@@ -120,7 +120,6 @@ export function listNotes({ masterProblems, application, relay }: ChaosReport): 
     ...(lastNotJudged
       ? [`${pluralize(notJudged, "run")} of --always gave no answer; the last time, ${lastNotJudged.text}${lastLine && `: ${lastLine}`}`]
       : []),
-    ...(relay.ownResets > 0 ? [`the relay reset ${pluralize(relay.ownResets, "connection")} that a master would have refused`] : []),
   ];
 }
 
@@ -128,6 +127,7 @@ export function listNotes({ masterProblems, application, relay }: ChaosReport): 
 export function formatTotals({
   client: { requests, serverErrors, writes, watches },
   audit,
+  relay,
   application,
   journalProblem,
 }: ChaosReport): string {
@@ -138,6 +138,7 @@ export function formatTotals({
     isComplete ? `${audit.lost} of ${pluralize(writes, "acknowledged write")} lost` : "not all acknowledged writes could be checked",
     ended > 0 &&
       `faults ended ${ended} ${ended === 1 ? "watch" : "watches"}, ${watches.verdicts.fine + watches.verdicts.repeated} resumed without a gap`,
+    relay.ownResets > 0 && `the relay reset ${pluralize(relay.ownResets, "connection")} that a master would have refused`,
     application?.hooks.includes("--check") && `--check passed after ${pluralize(application.checkedFaults, "fault")}`,
     application?.always && `--always passed ${pluralize(application.always.passed, "time")}`,
   ]

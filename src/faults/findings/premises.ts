@@ -3,8 +3,8 @@ import { formatShortDuration } from "../table/index.ts";
 
 // Every verdict assumes that the machine ran, and most assume that a quorum served. This file keeps the times in which they did not.
 
-/** A probe of the quorum that takes longer has waited for an election, or for a quorum. */
-const PROBE_MS_MAX = 250;
+/** A probe of the quorum that is answered later than this has waited for an election, or for a busy machine. */
+const PROBE_MS_MAX = 500;
 /** This much stalling can break the shortest deadline by which a client is judged. */
 const STALLED_MS_MAX = 1_500;
 /** An election takes far less. This is below the margin that an outage has when it is said to last through a long fault. */
@@ -22,27 +22,29 @@ export function measureOverlap(periods: readonly Period[], whole: Period): numbe
   return sumMs;
 }
 
+const append = (periods: Period[], period: Period): void => void (periods.push(period) > PERIODS_MAX && periods.shift());
+
 export class Premises {
   probeCount = 0;
   readonly #stalls: Period[] = [];
   readonly #quorumLosses: Period[] = [];
+  readonly #slowProbes: Period[] = [];
   #lastAnswerMs: number | undefined;
 
   /** No client is to blame for a wait in these periods. */
   get excused(): readonly Period[] {
-    return [...this.#stalls, ...this.#quorumLosses];
+    return [...this.#stalls, ...this.#quorumLosses, ...this.#slowProbes];
   }
 
   addStall(stall: Period): void {
-    if (this.#stalls.push(stall) > PERIODS_MAX) this.#stalls.shift();
+    append(this.#stalls, stall);
   }
 
   /** The quorum may have been lost at any time since the last answer. */
   addProbe({ startMs, endMs }: Period, isAnswered: boolean): void {
     this.probeCount++;
-    const loss = { startMs: this.#lastAnswerMs ?? startMs, endMs };
-    const isLost = !isAnswered || endMs - startMs > PROBE_MS_MAX || this.#quorumLosses.at(-1)?.startMs === loss.startMs;
-    if (isLost && this.#quorumLosses.push(loss) > PERIODS_MAX) this.#quorumLosses.shift();
+    if (!isAnswered) append(this.#quorumLosses, { startMs: this.#lastAnswerMs ?? startMs, endMs });
+    else if (endMs - startMs > PROBE_MS_MAX) append(this.#slowProbes, { startMs, endMs });
     if (isAnswered) this.#lastAnswerMs = endMs;
   }
 
