@@ -52,8 +52,7 @@ function findVerdicts({ findings, notJudged, faults }: ChaosJson, name: string):
   const hasFailed = own.some(({ fails }) => fails) || cells.some(({ state }) => state === "failed");
   const isOpen =
     own.some(({ level, answeredBy }) => level === "not judged" && answeredBy === null) ||
-    notJudged.some(({ service, isRequired }) => isRequired && service === name) ||
-    cells.some(({ state }) => state === "not judged");
+    notJudged.some(({ service, isRequired }) => isRequired && service === name);
   return {
     failures: collect("failure"),
     notJudged: collect("not judged"),
