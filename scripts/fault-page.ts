@@ -36,6 +36,9 @@ This page is generated from the tables that the commands, \`try\`, the dashboard
 A master is given by its name, or as \`leader\` or, in a command, \`follower\`. In a chaos run, \`used\` is the master that the clients use most, and \`unused\` is one that they do not use.
 A [service](systems.md) of a run is given by its name, or as \`holder\`. [Faults](faults.md#faults-for-masters) shows the commands with their flags.
 ${table(["Verb", "A master", "A service", "Ended by", "In `trimast/testing`"], verbs)}
+A service's processes are all that its command has started, including daemons. On Linux they are known by their limit on file locks, which has no other effect,
+and which the run sets with \`prlimit\` from util-linux. Without that program, a daemon is missed if it clears its environment or sets its title, as nginx and Redis do.
+
 ## Faults of requests
 
 \`trimast fault\`, \`trimast try\`, the dashboard and \`trimast/testing\` [aim these at one client](faults.md#faults-for-one-client).

@@ -120,7 +120,7 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300, m
   await wait(9_000);
   await nemesis.run();
   for (const entry of pending) observer.add(entry);
-  if (stage.isOver()) observer.addEvent({ kind: "exit", instance: COMMAND_INSTANCE, atMs: exitSecond * 1_000, errorCode: 0 });
+  if (stage.isOver()) observer.addEvent({ kind: "exit", instance: COMMAND_INSTANCE, atMs: exitSecond * 1_000 });
   observer.finish(exitSecond * 1_000, () => [], false);
   const outcomes = nemesis.faults.flatMap(({ outcome }) => outcome ?? []);
   const coverage = nemesis.coverageOf(name.replace("-leader", " leader"));
@@ -209,6 +209,8 @@ describe("a long fault", () => {
     ["only its heartbeat returns, in the same directory", [...BEATS, ...calls([6, 7, 8, 9], () => "jobs/counter")], "not judged: gave up"],
     ["it wrote a new key each time", [...BEATS, ...calls([6, 7, 8, 9], (second) => `results/${second}`)], "not judged: gave up"],
     ["it goes on with further new keys", [...BEATS, ...calls([6, 7, 8, 9, 52], (second) => `results/${second}`)], ""],
+    ["it ran every 4 s", [...BEATS, ...calls([-4, 0, 4, 8], () => "slow")], "not judged: gave up"],
+    ["it had left those keys before", [...BEATS, ...calls([1, 2, 3, 4], () => "old")], ""],
     ["the call was rare", [...BEATS, ...calls([2, 9], () => "other")], ""],
     ["it only reread the keys of its watch", [WATCH, ...CALLS.map((entry) => ({ ...entry, verb: "read" })), open(45, "m2")], ""],
   ])("may have made a client give up: %s", async (_, journal, findings) => {
@@ -389,7 +391,7 @@ describe("a client that", () => {
     ["always writes that value", [store(1, { digest: 2 }), ...LOST, store(3, { digest: 2, resource: "k2" })], ""],
     ["goes on to its next write", [...LOST, store(3)], ""],
     ["repeats a refused revision", [COMPACTED, ...[1, 6, 11].flatMap((second) => refusal(second))], "failure: ignored compaction"],
-    ["tests its own compaction three times", [1, 6, 11].flatMap((second) => refusal(second)), "warning: ignored compaction"],
+    ["does so after a real compaction", [1, 6, 11].flatMap((second) => refusal(second)), "failure: ignored compaction"],
     ["meets several compactions", [1, 6, 11].flatMap((second) => refusal(second, second)), ""],
     ["retries as fast as a slow machine allows", errors(70), "observation: no backoff"],
     ["retries every 100 ms", errors(100), ""],
@@ -527,7 +529,7 @@ describe("a lock that expires at second 20", () => {
   ])("has a former holder that %s", (_, exitSecond, isAwaited, findings) => {
     const observer = new ClientObserver(() => 0);
     for (const entry of [...claim(2, 1, "job/1"), ...claim(3, 2, "job/2")]) observer.add(entry);
-    if (exitSecond !== undefined) observer.addEvent({ kind: "exit", instance: "replica-1", atMs: exitSecond * 1_000, errorCode: 0 });
+    if (exitSecond !== undefined) observer.addEvent({ kind: "exit", instance: "replica-1", atMs: exitSecond * 1_000 });
     probe(observer, 20, ["02"]);
     expect(observer.mayStillWorkUnderLostLock({ ...CLIENT, user: "replica-1" })).toBe(isAwaited);
     observer.finish(60_000, () => [], false);

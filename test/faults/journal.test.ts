@@ -54,7 +54,7 @@ async function reportOf({ judges }: ReturnType<typeof newTally>, faults: readonl
     isTestSuite: false,
     ...more,
   };
-  if (!isServer) judges.add({ kind: "exit", instance: APP, errorCode: 0, atMs: endMs });
+  if (!isServer) judges.add({ kind: "exit", instance: APP, atMs: endMs });
   judges.add({ kind: "end", atMs: endMs, isCutShort: false });
   await judges.finishWatches(endMs);
   const report = {
@@ -225,6 +225,29 @@ test.each([
     expect(await reportOf(tally, [CUT], { isTestSuite })).toMatch(words);
   },
 );
+
+test("a forced restart does not hide that a service had fallen silent before", async () => {
+  const faults = [{ ...CUT, startMs: 5_000, endMs: 6_000, healedMs: 6_100 }];
+  const tally = newTally(faults);
+  tally.add(response(900));
+  faults.push({ ...CUT, name: "kill@app", startMs: 9_000, endMs: 12_000, healedMs: 12_000 });
+  tally.judges.add({ kind: "exit", instance: APP, isForced: true, atMs: 9_100 });
+  tally.judges.add({ kind: "restart", instance: APP, atMs: 12_000 });
+  tally.add({ ...SUBJECT, kind: "sent", shown: [], atMs: 13_000, source: "m1" });
+  expect(await reportOf(tally, faults, { endMs: 20_000, isServer: true })).toContain("✗ not judged: gave-up: app fell silent; fault 1");
+});
+
+test("a stall and a replay do not erase a skipped event", async () => {
+  const faults = [{ ...CUT, replay: "queued" } as const, { ...CUT, startMs: 4_200, endMs: 4_300, healedMs: 4_400 }];
+  const tally = newTally(faults, async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
+  const opened = { ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" } } as const;
+  tally.judges.observer.premises.addStall({ startMs: 2_100, endMs: 3_900 });
+  tally.add(response(900));
+  tally.add({ ...opened, present: 3, atMs: 1_000, source: "m1" });
+  tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  tally.add({ ...opened, present: 9, atMs: 2_000, source: "m2" });
+  expect(await reportOf(tally, faults)).toMatch(/✗ not judged: skipped: .*but the machine stalled for 1.8 s.*\n.*quieter machine/);
+});
 
 test("a client has bypassed the relay even if only some of its calls did", async () => {
   const tally = newTally([CUT]);

@@ -86,6 +86,12 @@ describe("the outcome", () => {
     ["a duplicate under the fault that the user named for it", DUPLICATE, { namedFaults: ["lost-response"] }, "not judged"],
     ["a service that made no call, beside one that did", { unseenServices: ["other"] }, {}, "not judged"],
     ["a named fault that missed its aim", { faults: [DROP, { ...KILL, course: "not played" }] }, { groupedFaults: ["kill"] }, "not judged"],
+    [
+      "one of its rounds with no replay left",
+      { faults: [{ ...KILL, course: "not played", isOwed: true }, KILL] },
+      { groupedFaults: ["kill"] },
+      "not judged",
+    ],
     ["that fault played again", { faults: [{ ...KILL, course: "not played" }, KILL] }, { groupedFaults: ["kill"] }, "passed"],
     ["Ctrl-C", { commandCode: 130, wasInterrupted: true }, {}, "interrupted"],
     ["a command that failed", { ...found(), commandCode: 7 }, {}, "command failed"],

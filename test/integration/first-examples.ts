@@ -172,7 +172,10 @@ export const EXAMPLES: readonly Example[] = [
   {
     page: "testing/ci.md",
     begins: "npx trimast run --chaos",
-    files: { server: script("exec node node_modules/trimast/examples/counter.mjs Infinity"), "works.sh": script("npx trimast kv get counters/a") },
+    files: {
+      server: script("exec node node_modules/trimast/examples/counter.mjs Infinity"),
+      "works.sh": script("npx trimast kv get counters/a"),
+    },
     replace: { "--faults all": "--faults kill-leader" },
     after: "grep '<testsuite' chaos.xml; grep -o -m 1 '<html' chaos.html",
     shows: /kill-leader.*<testsuite .*failures="0".*<html/s,

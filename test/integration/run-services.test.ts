@@ -100,6 +100,12 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
     expect(code, stderr).toBe(7);
   });
 
+  test("fails with its test although the test's children outlast the last fault", async () => {
+    const flags = ["--service", `worker=${queue("worker")}`, "--faults", "slow@used", "--until-covered"];
+    const { code, stderr } = await run(flags, '(trap "" TERM; sleep 60) & sleep 2; exit 7');
+    expect(code, stderr).toBe(7);
+  });
+
   test("starts nothing and gives no verdict if the setup fails, which may inject no fault", async () => {
     const { code, stderr } = await run(["--setup", `${TRIMAST} kill m1 || exit 4`, "--service", "a=echo started"], "echo started");
     expect([code, stderr.includes("started\n"), stderr]).toEqual([

@@ -139,6 +139,10 @@ export function formatTotals({
     ended > 0 &&
       `faults ended ${ended} ${ended === 1 ? "watch" : "watches"}, ${watches.verdicts.fine + watches.verdicts.repeated} resumed without a gap`,
     relay.ownResets > 0 && `the relay reset ${pluralize(relay.ownResets, "connection")} that a master would have refused`,
+    application?.hasLoad &&
+      application.end.kind === "covered" &&
+      application.lastTestPassMs === 0 &&
+      "the command was stopped before its end, which --test-suite prevents",
     application?.hooks.includes("--check") && `--check passed after ${pluralize(application.checkedFaults, "fault")}`,
     application?.always && `--always passed ${pluralize(application.always.passed, "time")}`,
   ]

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 
 // Which process listens at a TCP port, as Linux tells it in /proc. Of other users' processes it tells the user alone, unless root asks.
 
@@ -31,10 +32,19 @@ export function isPortOfOthers(port: number, groups: readonly number[]): boolean
 }
 
 /** Returns which of these processes has accepted a connection on this machine, or undefined if the system does not tell. */
-export function findAcceptor(ports: Record<"serverPort" | "clientPort", number>, pids: readonly number[]): number | undefined {
-  const inode = listSockets().find(
-    (fields) => hasPort(fields[LOCAL], ports.serverPort) && hasPort(fields[REMOTE], ports.clientPort) && fields[INODE] !== "0",
-  )?.[INODE];
+export async function findAcceptor(
+  ports: Record<"serverPort" | "clientPort", number>,
+  pids: readonly number[],
+): Promise<number | undefined> {
+  // The kernel takes long to list thousands of sockets, and the caller serves connections meanwhile.
+  const tables = await Promise.all(SOCKET_TABLES.map((file) => readFile(file, "utf8").catch(() => "")));
+  const inode = tables
+    .flatMap((text) => text.split("\n"))
+    .filter((line) => line.includes(toPortSuffix(ports.clientPort)))
+    .map(toFields)
+    .find((fields) => hasPort(fields[LOCAL], ports.serverPort) && hasPort(fields[REMOTE], ports.clientPort) && fields[INODE] !== "0")?.[
+    INODE
+  ];
   return inode === undefined ? undefined : pids.find((pid) => socketsOf(`${pid}`).includes(inode));
 }
 
@@ -44,10 +54,11 @@ interface PortListener {
 }
 const [LOCAL, REMOTE, STATE, USER, INODE] = [1, 2, 3, 7, 9];
 const LISTENS = "0A";
-const hasPort = (address: string | undefined, port: number): boolean =>
-  address?.endsWith(`:${port.toString(16).toUpperCase().padStart(4, "0")}`) === true;
-const listSockets = (): readonly (readonly string[])[] =>
-  ["/proc/net/tcp", "/proc/net/tcp6"].flatMap((file) => readText(file).split("\n")).map((line) => line.trim().split(/\s+/));
+const SOCKET_TABLES = ["/proc/net/tcp", "/proc/net/tcp6"];
+const toPortSuffix = (port: number): string => `:${port.toString(16).toUpperCase().padStart(4, "0")}`;
+const hasPort = (address: string | undefined, port: number): boolean => address?.endsWith(toPortSuffix(port)) === true;
+const toFields = (line: string): readonly string[] => line.trim().split(/\s+/);
+const listSockets = (): readonly (readonly string[])[] => SOCKET_TABLES.flatMap((file) => readText(file).split("\n")).map(toFields);
 function listenersAt(port: number): readonly PortListener[] {
   return listSockets()
     .filter((fields) => fields[STATE] === LISTENS && hasPort(fields[LOCAL], port))

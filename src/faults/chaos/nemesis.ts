@@ -21,6 +21,8 @@ export interface FaultRecord {
   healedMs: number;
   /** The command ended before the fault had run its course. */
   isCutShort?: true;
+  /** This says whether the nemesis has queued the fault again, or owed that and had no replay left. */
+  replay?: "queued" | "owed";
   /** The clients had been observed and checked at this time. */
   concludedMs?: number;
   /** This is set once the attack has observed its clients. */
@@ -91,7 +93,11 @@ export class Nemesis {
       const attack = this.#isStopped ? undefined : await this.#chooseAttack(untried);
       if (attack === undefined || this.#isStopped) continue;
       const record = await this.#attack(attack);
-      if (!this.#needsReplay(attack, record)) continue;
+      const isSpoiled = record.outcome?.miss !== undefined || this.#options.isBreached?.(record) === true;
+      const needsReplay = isSpoiled || (this.#options.repeatsIneffective === true && !this.#hasHadEffect(attack));
+      if (isSpoiled && !this.#isCovered) record.replay = "owed";
+      if (!needsReplay || !this.#hasReplayLeft(attack)) continue;
+      record.replay = "queued";
       this.#replayed.push(attack);
       attack.undo?.();
       untried.unshift(attack);
@@ -136,10 +142,8 @@ export class Nemesis {
     return this.faults.some(({ name, outcome }) => name === attack.name && outcome?.hadEffect);
   }
 
-  #needsReplay(attack: Attack, record: FaultRecord): boolean {
-    const { attacks, isBreached, repeatsIneffective = false } = this.#options;
-    if (this.#replayed.length > attacks.length || this.#replayed.filter((other) => other === attack).length >= REPLAYS_MAX) return false;
-    return record.outcome?.miss !== undefined || isBreached?.(record) === true || (repeatsIneffective && !this.#hasHadEffect(attack));
+  #hasReplayLeft(attack: Attack): boolean {
+    return this.#replayed.length <= this.#options.attacks.length && this.#replayed.filter((other) => other === attack).length < REPLAYS_MAX;
   }
 
   /** An attack without clients is put off, and one with new clients is preferred to a mere repetition. */

@@ -23,7 +23,7 @@ export type RunEvent =
   | { readonly kind: "failover concluded"; readonly isCutShort: boolean }
   | { readonly kind: "failover abandoned" }
   | ({ readonly kind: "probe"; readonly state: StoreState | undefined } & Period)
-  | { readonly kind: "exit"; readonly instance: string; readonly atMs: number; readonly errorCode: number }
+  | { readonly kind: "exit"; readonly instance: string; readonly atMs: number; readonly isForced?: boolean }
   | { readonly kind: "finding"; readonly finding: Occurrence };
 
 /** Passes the journals' entries, in chronological order, to all checks, and collects their findings. */
@@ -102,7 +102,7 @@ export class ClientObserver {
       this.failover?.waits.end(event.atMs, event.limitMs);
       this.failover?.uses.end(event.atMs, event.revision);
     } else if (event.kind === "probe") this.#addProbe(event);
-    else if (event.kind === "exit") this.#addExit(event);
+    else if (event.kind === "exit") this.#exitsMs.getOrInsert(event.instance, []).push(event.atMs);
     else if (event.kind === "finding") this.#report(event.finding);
     else {
       if (event.kind === "failover concluded") this.#concludeFailover(event.isCutShort);
@@ -131,12 +131,6 @@ export class ClientObserver {
     this.#takeovers.endLeases(ended, period.startMs);
   }
 
-  #addExit({ instance, atMs, errorCode }: Extract<RunEvent, { kind: "exit" }>): void {
-    this.#exitsMs.getOrInsert(instance, []).push(atMs);
-    const client = { side: "store", user: instance } as const;
-    if (errorCode !== 0) this.#report({ kind: "error exit", level: "not judged", client, atMs, text: `exited with ${errorCode}` });
-  }
-
   #concludeFailover(isCutShort: boolean): void {
     const measured = this.failover?.waits.conclude() ?? [];
     for (const finding of measured) this.#report(finding);
@@ -155,8 +149,7 @@ export class ClientObserver {
     if (entry.kind === "stored") this.#retries.addStoredWrite(entry);
     if (entry.kind === "fault" && entry.fault === toFaultId("write-timeout", entry)) this.#retries.addLostResponse(entry);
     const expiredWatch = entry.kind === "watch ended" && entry.how === "expired" ? this.activity.findOpening(entry) : undefined;
-    if (expiredWatch !== undefined)
-      this.#retries.addExpiredWatch(expiredWatch, entry.atMs, (sinceMs) => this.wasHit("watch-expire", entry, sinceMs));
+    if (expiredWatch !== undefined) this.#retries.addExpiredWatch(expiredWatch, entry.atMs);
   }
 
   #checkStaleness(read: EntryOf<"serializable read">): void {

@@ -41,8 +41,8 @@ export class RetryChecks {
     });
   }
 
-  /** Adds a watch that was ended because its history is gone. If no fault caused that, the command may be testing the refusal. */
-  addExpiredWatch(watch: EntryOf<"watch opened">, atMs: number, wasInjectedSince: (sinceMs: number) => boolean): void {
+  /** Adds a watch that was ended because its history is gone. */
+  addExpiredWatch(watch: EntryOf<"watch opened">, atMs: number): void {
     const { after, resource } = watch;
     if (after === undefined) return;
     this.addError({ ...watch, atMs });
@@ -53,8 +53,7 @@ export class RetryChecks {
     if (++refusals.count < REFUSALS_MAX || atMs - refusals.firstMs < REFUSALS_MS) return;
     this.#refusals.delete(key);
     const text = `tried ${refusals.count} times to watch ${resource} after revision ${after}, which was refused as too old`;
-    const level = wasInjectedSince(refusals.firstMs) ? "failure" : "warning";
-    this.#report({ kind: "ignored compaction", level, client: watch, text });
+    this.#report({ kind: "ignored compaction", level: "failure", client: watch, text });
   }
   /** In a quiet store, a client that reads again gets the same revision as before. */
   addRead(read: EntryOf<"read">): void {

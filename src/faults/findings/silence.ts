@@ -1,20 +1,23 @@
 import { isSameResource } from "../table/index.ts";
 import type { Entry, EntryOf, FaultTimes, FindExit } from "./entries.ts";
 import { type Occurrence, toClientKey } from "./finding.ts";
-import { ACTIVE_MS, REGULAR_SECONDS_MIN } from "./limits.ts";
+import { ACTIVE_MS, REGULAR_SECONDS_MIN, RETURN_MS } from "./limits.ts";
 
 // Finds the kinds of call that a client made regularly before a fault, and never after it. Each key and each directory of keys is followed
 // by itself, so that a heartbeat cannot hide that the work has stopped.
 
 /** At most this many kinds of call are followed at a time. */
 const KINDS_MAX = 50_000;
+/** The intervals of a regular call may differ by this factor. */
+const SLACK = 1.5;
 
 interface CallKind {
   last: EntryOf<"call">;
   readonly label: string;
   /** These are the latest seconds in which such a call was served. */
   seconds: readonly number[];
-  regular?: { readonly fromMs: number; readonly untilMs: number };
+  /** The call has been regular since `fromMs`, and the next one was due by `dueMs`. */
+  regular?: { readonly fromMs: number; readonly dueMs: number };
 }
 
 const listTargets = ({ side, resource, name }: EntryOf<"call">): readonly string[] =>
@@ -37,15 +40,15 @@ export class SilenceCheck {
     }
     if (entry.atMs - this.#prunedMs < ACTIVE_MS) return;
     this.#prunedMs = entry.atMs;
-    for (const [key, { last, regular }] of this.#kinds) if (!regular && last.atMs < entry.atMs - ACTIVE_MS) this.#kinds.delete(key);
+    for (const [key, { last, regular }] of this.#kinds) if (!regular && last.atMs < entry.atMs - RETURN_MS) this.#kinds.delete(key);
   }
 
   list(faults: readonly FaultTimes[], findExit: FindExit): readonly Occurrence[] {
     return [...this.#kinds.values()].flatMap(({ last, label, regular }) => {
       const fault = regular && faults.find(({ endMs }) => endMs >= last.atMs);
-      if (!regular || !fault || regular.fromMs > fault.startMs || regular.untilMs < fault.startMs - ACTIVE_MS) return [];
+      if (!regular || !fault || regular.fromMs > fault.startMs || (regular.dueMs < fault.startMs && !last.isError)) return [];
       // A process that has ended has not given up.
-      if (this.#isPartOfWatch(last) || Number.isFinite(findExit(last.user, regular.untilMs - ACTIVE_MS))) return [];
+      if (this.#isPartOfWatch(last) || Number.isFinite(findExit(last.user, last.atMs - ACTIVE_MS))) return [];
       const text = `made the call "${label}" regularly before a fault, and never after it`;
       return { kind: "gave up", level: "not judged", client: last, text, atMs: fault.endMs, faults: [faults.indexOf(fault)] };
     });
@@ -62,7 +65,11 @@ function count(kind: CallKind, call: EntryOf<"call">): void {
   const { atMs } = call;
   kind.last = call;
   if (call.isError) return;
-  kind.seconds = [...new Set(kind.seconds).add(Math.floor(atMs / 1_000))].slice(-REGULAR_SECONDS_MIN);
-  const isRegular = kind.seconds.length === REGULAR_SECONDS_MIN && (kind.seconds[0] ?? 0) * 1_000 >= atMs - ACTIVE_MS;
-  if (isRegular) kind.regular = { fromMs: kind.regular?.fromMs ?? atMs, untilMs: atMs };
+  const seconds = [...new Set(kind.seconds).add(Math.floor(atMs / 1_000))].slice(-REGULAR_SECONDS_MIN);
+  const gapsMs = seconds.slice(1).map((second, i) => (second - (seconds[i] ?? 0)) * 1_000);
+  const [shortestMs, longestMs] = [Math.min(...gapsMs), Math.max(...gapsMs)];
+  const isEven = longestMs <= Math.min(RETURN_MS, SLACK * shortestMs);
+  const isRegular = seconds.length === REGULAR_SECONDS_MIN && (isEven || (seconds[0] ?? 0) * 1_000 >= atMs - ACTIVE_MS);
+  kind.seconds = seconds;
+  if (isRegular) kind.regular = { fromMs: kind.regular?.fromMs ?? atMs, dueMs: atMs + SLACK * longestMs };
 }

@@ -44,6 +44,9 @@ export const notJudged = (why: string): Verdict => ({ kind: "not judged", why })
 const CLOSED_BY_ITSELF = notJudged("it closed the watch itself, and its next one left a gap");
 const AMBIGUOUS_CLIENT: Verdict = { kind: "ambiguous" };
 
+/** Such a verdict does not depend on the history, so its range of revisions is empty. */
+export const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ afterRevision: 0, throughRevision: 0, decide: () => verdict });
+
 /** Returns a `decide` function that gives the verdict `ifAny` if the history has events of that type, and otherwise `ifNone`. */
 function decideByCount(eventType: "all" | "deletions", ifAny: "repeated" | "skipped" | "deaf", ifNone: Verdict): PendingVerdict["decide"] {
   return (events) => {
@@ -54,10 +57,9 @@ function decideByCount(eventType: "all" | "deletions", ifAny: "repeated" | "skip
 }
 
 /** Passes the journals' evidence on an ended watch and its successor to the judge. */
-function classifyPair(group: WatchGroup, pair: ResumptionPair): ResumptionKind {
+function classifyPair(pair: ResumptionPair, reads: readonly Read[]): ResumptionKind {
   const { after, initial, atMs } = pair.successor.opening;
   const { lastEventRevision, caughtUpRevision } = pair.ended.progressAt(atMs);
-  const reads = findRelatedReads(group, pair);
   const startsAtRead = reads.some(({ isPartial, revision }) => !isPartial && revision === after);
   const hasReadGap = reads.some((read) => coversGap(read, pair));
   return judgeResumption({ after, initial, lastEventRevision, caughtUpRevision, startsAtRead, hasReadGap });
@@ -70,16 +72,10 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
   const { requestedRevision, startRevision, opening } = successor;
   // The client had missed nothing up to `caughtUpRevision`. After a bookmark, that can be higher than the revision of its last event.
   const { lastEventRevision, caughtUpRevision } = ended.progressAt(opening.atMs);
-  // A fixed verdict does not depend on the events in the gap.
-  const fixedVerdict = (verdict: Verdict): PendingVerdict => ({
-    afterRevision: caughtUpRevision,
-    throughRevision: startRevision,
-    decide: () => verdict,
-  });
-
   if (pair.isAmbiguous) return fixedVerdict(AMBIGUOUS_CLIENT);
 
-  const kind = classifyPair(group, pair);
+  const reads = findRelatedReads(group, pair);
+  const kind = classifyPair(pair, reads);
   if (kind === "starts over") return fixedVerdict(FINE);
   if (kind === "continues" || kind === "repeats") {
     // A real compaction would never have let this watch through.
@@ -93,7 +89,6 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
     };
   }
 
-  const reads = findRelatedReads(group, pair);
   if (group.reads.droppedUntilMs >= ended.end.earliestReopenMs) return fixedVerdict(notJudged("it made too many reads to keep them all"));
   if (reads.some(({ isPartial }) => isPartial)) return fixedVerdict(notJudged("it reread only some of the watched keys"));
 
@@ -155,13 +150,6 @@ interface RunEnd {
 export function evaluateUnresumed(ended: EndedWatch, runEnd: RunEnd): PendingVerdict {
   const { atMs: watchEndMs } = ended.end;
   const { caughtUpRevision } = ended.progressAt(watchEndMs);
-  // Without a successor there is no gap to count, so the range is empty.
-  const fixedVerdict = (verdict: Verdict): PendingVerdict => ({
-    afterRevision: caughtUpRevision,
-    throughRevision: caughtUpRevision,
-    decide: () => verdict,
-  });
-
   // The user has since opened another watch with overlapping keys, which may have replaced this one.
   if (ended.mayHaveBeenReplaced) return fixedVerdict(AMBIGUOUS_CLIENT);
   const reopenDeadlineMs = findReopenDeadlineMs(ended, runEnd.faults);

@@ -4,7 +4,15 @@ import { DeliveryDelays } from "./delivery-delays.ts";
 import type { ResumptionPair, WatchGroup } from "./group.ts";
 import { SCOPES_PER_USER_MAX } from "./limits.ts";
 import type { EventsQuery, MatchingEvents } from "./matching.ts";
-import { evaluateResumption, evaluateUnresumed, findRelatedReads, notJudged, type PendingVerdict, type Verdict } from "./rules.ts";
+import {
+  evaluateResumption,
+  evaluateUnresumed,
+  findRelatedReads,
+  fixedVerdict,
+  notJudged,
+  type PendingVerdict,
+  type Verdict,
+} from "./rules.ts";
 import { describeTermination, type ObservedEnd } from "./termination.ts";
 import { UserGroups } from "./user-groups.ts";
 import {
@@ -66,12 +74,7 @@ interface MasterDeath {
 
 const NO_EVENTS: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
 
-/** This verdict does not depend on the store's history, so its range of revisions is empty. */
-const TOO_MANY_SCOPES: PendingVerdict = {
-  afterRevision: 0,
-  throughRevision: 0,
-  decide: () => notJudged(`the command has watches of more than ${SCOPES_PER_USER_MAX} different scopes`),
-};
+const TOO_MANY_SCOPES = fixedVerdict(notJudged(`it has watches of more than ${SCOPES_PER_USER_MAX} different scopes`));
 
 /** The same user name is tracked separately for the Kubernetes API and for the etcd API. */
 const toUserKey = ({ side, user }: ClientEvent): string => `${side} ${user}`;
@@ -219,15 +222,10 @@ export class WatchResumptionTracker {
     // The time that the client took to reconnect counts as the delivery delay of the first event that it missed.
     const reconnection = { ended, successor, caughtUpRevision, reads: completeReads };
     return createPendingResumption(ended, verdict, {
-      gapQuery: toQuery(ended.opening, caughtUpRevision, successor.startRevision),
-      onGapCounted: ({ all }) => this.#delays.recordReconnection(reconnection, all.first?.revision),
+      query: toQuery(ended.opening, caughtUpRevision, successor.startRevision),
+      onCounted: ({ all }) => this.#delays.recordReconnection(reconnection, all.first?.revision),
     });
   }
-}
-
-interface Succession {
-  readonly gapQuery?: EventsQuery | undefined;
-  readonly onGapCounted?: (events: MatchingEvents) => void;
 }
 
 const toQuery = ({ scope }: WatchOpening, after: number, through: number): EventsQuery | undefined =>
@@ -236,13 +234,13 @@ const toQuery = ({ scope }: WatchOpening, after: number, through: number): Event
 function createPendingResumption(
   { opening, end }: EndedWatch,
   { afterRevision, throughRevision, decide }: PendingVerdict,
-  { gapQuery, onGapCounted }: Succession = {},
+  gap?: { readonly query: EventsQuery | undefined; readonly onCounted: (events: MatchingEvents) => void },
 ): PendingResumption {
   return {
     query: toQuery(opening, afterRevision, throughRevision),
-    gapQuery,
+    gapQuery: gap?.query,
     conclude: (events = NO_EVENTS, gapEvents = NO_EVENTS) => {
-      onGapCounted?.(gapEvents);
+      gap?.onCounted(gapEvents);
       const verdict = opening.scope === undefined ? notJudged("its keys are too long for the journal") : decide(events);
       return { watch: opening, endedMs: end.atMs, fault: end.faultIndex, verdict };
     },

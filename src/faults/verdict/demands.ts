@@ -38,7 +38,8 @@ export function listQuestions(findings: readonly JudgedFinding[]): readonly Gap[
     const flag = toKindFlag(nameOf(finding));
     const checks = rowOf(nameOf(finding)).concernsLocks ? "--always or --check" : "--check";
     const when = faults.length === 0 ? "" : `; ${faults.length > 1 ? "faults" : "fault"} ${faults.map((index) => index + 1).join(", ")}`;
-    const answer = `add ${checks} COMMAND to test its work, or --allow ${flag} if that is intended. If it is a bug: ${fix}`;
+    const first = Number.isFinite(finding.lastMs ?? 0) ? `add ${checks} COMMAND to test its work` : "run it again on a quieter machine";
+    const answer = `${first}, or add --allow ${flag} if that is intended. If it is a bug: ${fix}`;
     return { text: `${flag}: ${formatClient(client)} ${text}${when}`, fix: answer, service: client.user };
   });
 }
@@ -61,6 +62,8 @@ function findFaultGap(name: string, isNamed: boolean, { evidence, plays, runLong
   if (coverage !== "met" && plays.some(hasFailedCheck)) return { text: "a failed check ended the run first" };
   if (own.length === 0) return { text: "the command ended first", fix: runLonger };
   if (coverage !== "met") return { text: "the run ended before it had met every service", fix: runLonger };
+  const owed = own.find(({ isOwed }) => isOwed);
+  if (owed !== undefined) return { text: owed.whyNot, fix: runLonger };
   if (own.some(isPlayJudged)) return undefined;
   const cells = own.flatMap((play) => listCells(play, play.question));
   const open = cells.find(({ state }) => state === "not judged") ?? (isNamed ? cells[0] : undefined);

@@ -35,6 +35,8 @@ export interface FaultEvidence {
   readonly course: "had effect" | "no effect" | "not played";
   /** This says what was missing if the fault had no effect, or was not played. */
   readonly whyNot: string;
+  /** It was not played, and no replay was left to make up for it. */
+  readonly isOwed?: boolean;
   /** This has an entry for each service, and for each user that bypasses the relay. */
   readonly services: Readonly<Record<string, ServiceEvidence>>;
   /** These checks passed during or after the fault. */

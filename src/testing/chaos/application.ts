@@ -66,6 +66,8 @@ export interface ApplicationSummary {
   readonly checkedFaults: number;
   /** They last passed at this time, or it is 0. */
   readonly lastCheckMs: number;
+  /** The suite, or the command beside services, last exited with 0 at this time, or it is 0. */
+  readonly lastTestPassMs: number;
   readonly restarts: readonly Restart[];
   /**
    * This counts the runs of `--always`. One that ended with neither 0 nor 1 was not judged. `passedFaults` has the indexes of the faults
@@ -87,8 +89,10 @@ export class Application {
   /** While a hook runs, this says so. */
   awaitedHook: string | undefined;
   onRestart: ((instance: string) => void) | undefined;
-  /** This is called when a replica has ended before the run, and its child processes are gone. `errorCode` is 0 if a fault ended it. */
-  onExit: ((instance: string, errorCode: number) => void) | undefined;
+  /** This is called when a replica has ended before the run, and its child processes are gone. */
+  onExit: ((instance: string, isForced: boolean) => void) | undefined;
+  /** This is called when a replica has exited with an error that no fault forced, and will be restarted. */
+  onErrorExit: ((instance: string, code: number) => void) | undefined;
   /** This is awaited when the load has ended with 0, while the services still run. */
   afterLoad: (() => Promise<void>) | undefined;
   isSettingUp = false;
@@ -108,6 +112,7 @@ export class Application {
   #lastCheck: Promise<void> = Promise.resolve();
   #restartsBeforeFault = 0;
   #lastCheckMs = 0;
+  #lastTestPassMs = 0;
   #isLastRound = false;
   /** This is undefined until the hooks have passed for the first time. */
   #checkedFaults: number | undefined;
@@ -268,6 +273,7 @@ export class Application {
       replicas: processes.length,
       hasLoad: this.hasLoad,
       lastCheckMs: this.#lastCheckMs,
+      lastTestPassMs: this.#lastTestPassMs,
       hooks: flags,
       checkedFaults: this.#checkedFaults ?? 0,
       restarts: this.#restarts,
@@ -309,17 +315,19 @@ export class Application {
     const { instance, service } = process.options;
     const isJudged = this.processes.includes(process);
     for (;;) {
-      await Promise.race([process.waitForExit(), this.ended]);
+      const code = await Promise.race([process.waitForExit(), this.ended]);
+      if (typeof code !== "number" || signal.aborted) return process.stop();
       const [fault, wasTakenDown] = [this.#faults.at(-1), process.released !== undefined];
-      const hasExitedByItself = !signal.aborted;
-      const code = await process.stop();
       // A restart would hide the failure of a test. The command beside services is their test.
       const isTest = !isJudged || (this.#options.isTestSuite && service === undefined);
       const mayRestart = service !== undefined || (this.endsWhenCovered && !(isTest && (code !== 0 || this.#isLastRound)));
-      const shouldRestart = hasExitedByItself && (mayRestart || wasTakenDown);
-      if (!signal.aborted && isJudged) this.onExit?.(instance, wasTakenDown || !shouldRestart ? 0 : code);
-      // The other replicas may be servers, which would hide this failure by never ending.
-      if (!shouldRestart && code !== 0) this.end({ kind: "exited", code });
+      const shouldRestart = mayRestart || wasTakenDown;
+      // The code counts at once, because the run may end while the children are being stopped. Other replicas may never end by themselves.
+      if (code !== 0 && !shouldRestart) this.end({ kind: "exited", code });
+      if (code !== 0 && mayRestart && !wasTakenDown) this.onErrorExit?.(instance, code);
+      await process.stop();
+      if (code === 0 && isTest) this.#lastTestPassMs = Date.now();
+      if (!signal.aborted && isJudged) this.onExit?.(instance, wasTakenDown);
       if (!shouldRestart) return code;
       if (!wasTakenDown) await this.#countRestart(process.options, { code, fault });
       await Promise.race([process.released, this.ended]);

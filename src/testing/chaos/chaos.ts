@@ -103,7 +103,8 @@ function createObservers(options: ChaosOptions, signal: AbortSignal) {
     judges.add({ kind: "batch", batch });
   };
   if (application) application.onRestart = (instance) => judges.add({ kind: "restart", instance, atMs: Date.now() });
-  if (application) application.onExit = (instance, errorCode) => judges.add({ kind: "exit", instance, errorCode, atMs: Date.now() });
+  if (application) application.onExit = (instance, isForced) => judges.add({ kind: "exit", instance, isForced, atMs: Date.now() });
+  if (application) application.onErrorExit = (instance, code) => judges.add({ kind: "error exit", instance, code, atMs: Date.now() });
   const victims = instances.includes(COMMAND_INSTANCE) ? [] : (application?.processes ?? []);
   const services = new ApplicationFaults(victims, relay, judges.add);
 
@@ -242,7 +243,7 @@ async function playFaults(options: ChaosOptions, observers: ReturnType<typeof cr
     if (options.followsLeader) void followLeader(stage, leaders);
     const { isCutShort } = await options.commandExited;
     const endMs = Date.now();
-    if (application === undefined) judges.add({ kind: "exit", instance: COMMAND_INSTANCE, errorCode: 0, atMs: endMs });
+    if (application === undefined) judges.add({ kind: "exit", instance: COMMAND_INSTANCE, atMs: endMs });
     judges.add({ kind: "end", atMs: endMs, isCutShort });
     return { nemesis, attacks, scenario, nemesisRun, masterProblems, leaders, startMs, endMs };
   } finally {

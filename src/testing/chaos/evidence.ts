@@ -21,11 +21,11 @@ function findLastPasses({ application, endMs }: ChaosReport, { code, isTestSuite
   const passes = new Map<CheckFlag, number>();
   if (application?.hooks.includes("--check")) passes.set("--check", application.lastCheckMs);
   if (application?.always) passes.set("--always", application.always.lastPassMs);
-  if (isTestSuite) passes.set("--test-suite", hasSuiteHeld ? endMs : 0);
+  if (isTestSuite) passes.set("--test-suite", hasSuiteHeld ? (application?.hasLoad ? application.lastTestPassMs : endMs) : 0);
   return passes;
 }
 
-function toFaultEvidence(fault: FaultRecord, index: number, report: ChaosReport, hasSuiteHeld: boolean): FaultEvidence {
+function toFaultEvidence(fault: FaultRecord, index: number, report: ChaosReport, suitePassMs: number): FaultEvidence {
   const { client, application, endMs } = report;
   const { outcome, name } = fault;
   const isCutShort = outcome === undefined || fault.isCutShort || (LONG_FAULT_NAMES.includes(name) && fault.endMs >= endMs);
@@ -33,7 +33,7 @@ function toFaultEvidence(fault: FaultRecord, index: number, report: ChaosReport,
   const passed = {
     "--check": application?.hooks.includes("--check") && index < application.checkedFaults,
     "--always": application?.always?.passedFaults.includes(index),
-    "--test-suite": hasSuiteHeld,
+    "--test-suite": suitePassMs > fault.startMs,
   };
   return {
     name: toFlagName(name),
@@ -41,23 +41,29 @@ function toFaultEvidence(fault: FaultRecord, index: number, report: ChaosReport,
     question: ["watches", "renewals"].includes(effectOf(fault)) || name === "lost-response" ? "data" : "served",
     course: whyNotPlayed !== undefined ? "not played" : outcome?.hadEffect ? "had effect" : "no effect",
     whyNot: whyNotPlayed ?? outcome?.whyNot ?? "",
+    isOwed: fault.replay === "owed" && !isCutShort,
     services: client.servicesByFault[index] ?? {},
     passedChecks: (["--check", "--always", "--test-suite"] as const).filter((flag) => passed[flag]),
   };
 }
 
-/** Nothing is proven while a premise does not hold. Such a finding needs an answer, unless its faults were played again. */
+/** These findings compare revisions, so no stall can cause them. A skip does too, but a stall can delay the read that would excuse it. */
+const TIMELESS_KINDS: readonly Finding["kind"][] = ["deleted unseen", "overwrote unseen"];
+
+/** Time proves nothing while a premise does not hold. Only a replay settles such a finding, and no replay undoes a skip. */
 function withoutBreaches(finding: Finding, { client: { breaches }, faults }: ChaosReport): Finding {
   const breachOf = (index: number): string | undefined => breaches[index]?.untilNextFault;
   const breach = finding.faults.map(breachOf).find((text) => text !== undefined);
-  if (breach === undefined) return finding;
+  // The time of a breach has already been taken off an outage that exceeds the limit.
+  if (breach === undefined || finding.exceedsLimit || TIMELESS_KINDS.includes(finding.kind)) return finding;
   const sound = finding.faults.filter((index) => breachOf(index) === undefined);
   if (finding.level !== "failure") return { ...finding, ...(sound.length === 0 && { isInconclusive: true }) };
   if (sound.length > 0) return { ...finding, faults: sound };
-  const isPlayedAgain = (index: number): boolean => faults.some(({ name }, i) => i > index && name === faults[index]?.name && !breachOf(i));
-  const { exceedsLimit: _, ...rest } = finding;
-  const level = finding.faults.every(isPlayedAgain) ? "observation" : "not judged";
-  return { ...rest, level, isInconclusive: true, text: `${finding.text}, but ${breach}` };
+  const isPlayedAgain = (index: number): boolean =>
+    faults[index]?.replay === "queued" && faults.some(({ name }, i) => i > index && name === faults[index]?.name && !breachOf(i));
+  const level = finding.kind !== "skipped" && finding.faults.every(isPlayedAgain) ? "observation" : "not judged";
+  // No check comes after this time, so none answers it.
+  return { ...finding, level, isInconclusive: true, lastMs: Number.POSITIVE_INFINITY, text: `${finding.text}, but ${breach}` };
 }
 
 function describeBypassers(clients: readonly ClientId[]): string | undefined {
@@ -126,7 +132,7 @@ export function collectEvidence(report: ChaosReport, runEnd: RunEnd): Evidence {
     setupProblem: end?.kind === "no verdict" ? { text: end.text, details: end.output } : undefined,
     sources: listSources(report),
     checks: [...passes.keys()],
-    faults: report.faults.map((fault, index) => toFaultEvidence(fault, index, report, (passes.get("--test-suite") ?? 0) > 0)),
+    faults: report.faults.map((fault, index) => toFaultEvidence(fault, index, report, passes.get("--test-suite") ?? 0)),
     coverage: report.coverage,
     findings: findings.map((finding) => ({
       ...finding,

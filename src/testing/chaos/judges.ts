@@ -32,6 +32,7 @@ export type Observation =
   | { readonly kind: "entry"; readonly entry: JournalEntry }
   | { readonly kind: "batch"; readonly batch: RelayBatch }
   | { readonly kind: "cut" | "cut ended" | "restart"; readonly instance: string; readonly atMs: number }
+  | { readonly kind: "error exit"; readonly instance: string; readonly code: number; readonly atMs: number }
   /** Nothing after this time is evidence. A run is cut short by a failure or by the user. */
   | { readonly kind: "end"; readonly atMs: number; readonly isCutShort: boolean };
 
@@ -100,8 +101,18 @@ export class Judges {
       case "restart":
         this.#exited.delete(observation.instance);
         return this.#journals.addRestart(observation.instance, observation.atMs);
+      case "error exit": {
+        const { instance: user, code, atMs } = observation;
+        return this.observer.findings.add({
+          kind: "error exit",
+          level: "not judged",
+          client: { side: "store", user },
+          atMs,
+          text: `exited with ${code}`,
+        });
+      }
       default:
-        if (observation.kind === "exit") this.#exited.add(observation.instance);
+        if (observation.kind === "exit") this.#addExit(observation);
         this.observer.addEvent(observation);
     }
   };
@@ -146,7 +157,10 @@ export class Judges {
     const watches = this.#journals.watches.summary;
     this.#addWatchFindings(watches);
     this.observer.finish(endMs, this.#findFaults, this.#end?.isCutShort ?? true);
-    for (const silence of this.#listSilentServices(endMs)) findings.add(silence, "all calls");
+    // A watcher that has not reopened its watch is silent for that very reason.
+    for (const silence of this.#listSilentServices(endMs))
+      if (!findings.all.some(({ kind, client }) => kind === "deaf" && client?.user === silence.client.user))
+        findings.add(silence, "all calls");
     for (const event of new Set([...watches.lateEventsByFault.values()].flat())) {
       const spanned = faults.filter((_, index) => watches.lateEventsByFault.get(index)?.includes(event));
       this.#relayed.addLateEvent(spanned, event, event.journal === undefined ? "" : findMaster(event.journal));
@@ -176,6 +190,15 @@ export class Judges {
   get #names(): readonly string[] {
     const clients = [...this.#journals.clients.values()].filter((client) => !isOwnCommand(client));
     return [...new Set([...this.#options.instances, ...clients.map(({ user }) => user)])];
+  }
+
+  /** A restart that the run has forced must not hide what the service had stopped doing after an earlier fault. */
+  #addExit({ instance, isForced, atMs }: Extract<RunEvent, { kind: "exit" }>): void {
+    const omissions = isForced ? [...this.observer.listOmissions(this.#findFaults), ...this.#listSilentServices(atMs)] : [];
+    const hitMs = this.#options.faults.at(-1)?.startMs ?? atMs;
+    for (const omission of omissions)
+      if (omission.client.user === instance && (omission.atMs ?? hitMs) < hitMs) this.observer.findings.add(omission);
+    this.#exited.add(instance);
   }
 
   #isSeen(instance: string): boolean {

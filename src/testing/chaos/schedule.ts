@@ -9,6 +9,8 @@ export const MEAN_INTERVAL_MS = 1_500;
 /** When the command has run long enough, it gets this time to stop before the faults go on. */
 const STOP_CHANCE_MS = 10_000;
 const RETURN_POLL_MS = 500;
+/** This is more than any client has to return. It ends the wait if the last fault never healed. */
+const RETURNS_MS_MAX = 120_000;
 /** Faults begin after this time even without a request, because a command may be waiting for one of them. */
 const FIRST_REQUEST_WAIT_MS = 20_000;
 /** With `--until-covered`, a fault has this long to find a target. A lease of 60 s is typically first renewed after 20 s. */
@@ -91,7 +93,7 @@ export class Schedule {
     const { stage, application } = this.#options;
     const describe = (): string => "the clients to return";
     stage.waits.add(describe);
-    while (!stage.signal.aborted) {
+    for (const untilMs = Date.now() + RETURNS_MS_MAX; !stage.signal.aborted && Date.now() < untilMs;) {
       await stage.judges.evaluateWatches(stage.readUntilMs());
       if (!stage.judges.isAwaitingReturn(stage.readUntilMs())) break;
       await stage.wait(RETURN_POLL_MS);

@@ -43,8 +43,11 @@ export class SupervisedProcess {
     this.#cleanup.killOnExit(child, true);
   }
 
-  async waitForExit(): Promise<void> {
-    if (this.#tree !== undefined) await waitForEnd(this.#tree.child);
+  /** Resolves to the exit code. Its children may still run. */
+  async waitForExit(): Promise<number> {
+    const child = this.#tree?.child;
+    if (child !== undefined) await waitForEnd(child);
+    return child === undefined ? 0 : exitCodeOf(child);
   }
 
   /** Stops the process with all of its children, and resolves to its exit code. */

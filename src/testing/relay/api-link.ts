@@ -81,7 +81,12 @@ export class ApiLinks {
         await once(server.stream, "secureConnect", closed);
       }
       if (server.stream.destroyed) throw new Error("the master has closed the connection");
-      const master = this.#findMaster(server.tcp);
+      let master = "";
+      const setMaster = (name: string): void => {
+        master = name;
+      };
+      // A master that cannot be found stays unknown.
+      this.#findMaster(server.tcp).then(setMaster, () => {});
       link({ ...this.#route, client, server, master: () => master, recorder: this.#recorder, disturbance: this.#disturbance });
     } catch {
       this.#recorder.connecting.end(attempt, closed.signal.aborted ? "cancelled" : "failed", Date.now());
@@ -137,10 +142,10 @@ export class ApiLinks {
     return issue(authority, { commonName: toList(subject.CN).at(-1) ?? "", organizations: toList(subject.O), usages: ["client"] });
   }
 
-  #findMaster({ localPort = 0 }: Socket): string {
+  async #findMaster({ localPort = 0 }: Socket): Promise<string> {
     const file = readClusterFile(this.#dataDir);
     const masters = file === undefined ? [] : listLiveMasters(file);
-    const pid = findAcceptor(
+    const pid = await findAcceptor(
       { serverPort: this.#route.target.port, clientPort: localPort },
       masters.map((master) => master.pid),
     );
