@@ -58,7 +58,17 @@ async function reportOf({ judges }: ReturnType<typeof newTally>, faults: readonl
   judges.add({ kind: "end", atMs: endMs, isCutShort: false });
   await judges.finishWatches(endMs);
   const report = {
-    ...{ seed: 1, startMs: 0, endMs, faults, coverage: {}, masters: [], leaders: [], masterProblems: [], application: undefined },
+    ...{
+      seed: 1,
+      startMs: 0,
+      endMs,
+      faults,
+      coverage: {},
+      masters: [],
+      leaders: [],
+      masterProblems: [],
+      ...{ application: undefined, ...more },
+    },
     audit: { lost: 0, examples: [], uncheckedReasons: [], rounds: 1 },
     journalProblem: journalProblem || undefined,
     ...judges.conclude(endMs),
@@ -230,11 +240,22 @@ test("a forced restart does not hide that a service had fallen silent before", a
   const faults = [{ ...CUT, startMs: 5_000, endMs: 6_000, healedMs: 6_100 }];
   const tally = newTally(faults);
   tally.add(response(900));
-  faults.push({ ...CUT, name: "kill@app", startMs: 9_000, endMs: 12_000, healedMs: 12_000 });
-  tally.judges.add({ kind: "exit", instance: APP, isForced: true, atMs: 9_100 });
-  tally.judges.add({ kind: "restart", instance: APP, atMs: 12_000 });
-  tally.add({ ...SUBJECT, kind: "sent", shown: [], atMs: 13_000, source: "m1" });
-  expect(await reportOf(tally, faults, { endMs: 20_000, isServer: true })).toContain("✗ not judged: gave-up: app fell silent; fault 1");
+  faults.push({ ...CUT, name: "kill@app", startMs: 39_000, endMs: 42_000, healedMs: 42_000 });
+  tally.judges.add({ kind: "exit", instance: APP, isForced: true, atMs: 39_100 });
+  tally.judges.add({ kind: "restart", instance: APP, atMs: 42_000 });
+  tally.add({ ...SUBJECT, kind: "sent", shown: [], atMs: 43_000, source: "m1" });
+  expect(await reportOf(tally, faults, { endMs: 50_000, isServer: true })).toContain("✗ not judged: gave-up: app fell silent; fault 1");
+});
+
+test.each([
+  [2_000, "no verdict"],
+  [4_000, "passed"],
+])("a check that last passed at %i ms answers an exit at 3 s with: %s", async (lastCheckMs, outcome) => {
+  const tally = newTally([CUT]);
+  tally.add(response(900));
+  tally.judges.add({ kind: "error exit", instance: APP, code: 9, atMs: 3_000 });
+  const application = { end: { kind: "covered" }, hooks: ["--check"], checkedFaults: 1, lastCheckMs, restarts: [] };
+  expect((await reportOf(tally, [CUT], { application })).split("\n")[0]).toContain(outcome);
 });
 
 test("a stall and a replay do not erase a skipped event", async () => {

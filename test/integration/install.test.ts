@@ -81,6 +81,7 @@ const REFERENCE_PAGES: Readonly<Record<string, Situation>> = {
     varying: /\b[\da-f]{9,16}\b|\d+ ms|(?<=:|term=| {2})\d+/g,
   },
   "testing/chaos.md": { varying: /\d[\d.:]*( m?s\b)?/g },
+  "testing/findings.md": { varying: /\d[\d.:]*( m?s\b)?/g },
 };
 
 describe("the packed package", () => {
@@ -250,7 +251,7 @@ describe("the packed package", () => {
   const sample = ["store/guarantees.md", "security/limits.md", "operations/recovery.md"];
   test.for(sampleUnlessLong(Object.keys(REFERENCE_PAGES), sample))("the commands of %s print what it shows", async (page, { skip }) => {
     if (!isThere) skip("no registry can be reached");
-    const missing = page === "testing/chaos.md" && missingProgram("etcdctl");
+    const missing = page === "testing/findings.md" && missingProgram("etcdctl");
     if (missing) skip(missing);
     await followGuide(join(app, "node_modules/trimast/docs", page), app, REFERENCE_PAGES[page]);
   });

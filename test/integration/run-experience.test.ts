@@ -47,7 +47,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     expect([code, report.notJudged, ofPause?.cause], stderr).toEqual([1, [], "no deadline"]);
     expect(stderr).toMatch(/FAULT +VICTIMS .* LONGEST OUTAGE\n.* Put of k at m\d/s);
     expect(read("run.xml")).toMatch(
-      /<testcase classname="chaos" name="fault \d: pause".*<failure type="no-deadline" message="found no-deadline: /s,
+      /<testcase classname="chaos" name="fault \d: pause".*<failure type="no-deadline" message="found outage \(no-deadline\): /s,
     );
     expect(read("out/run.html")).toMatch(/<h2>Failures.*no-deadline.*<svg/s);
     expect(read("out/run.html")).not.toMatch(/<b>logger|<script|https?:/);

@@ -30,7 +30,12 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
     const { code, stderr, report } = await run([...SYSTEM, ...flags, "--check", queue("check")], queue("load"));
     expect([code, report.findings.filter(({ level }) => level === "failure")], stderr).toEqual([0, []]);
     expect(report.faults, stderr).toMatchObject([
-      { name: "pause@holder", services: [expect.stringMatching(/^dispatcher-[12]$/)], account: { served: { state: "passed" } } },
+      {
+        name: "pause@holder",
+        services: [expect.stringMatching(/^dispatcher-[12]$/)],
+        account: { data: { state: "checked" } },
+        accountByService: { worker: { served: { state: "passed" } } },
+      },
       { name: "cut@worker", services: ["worker"], account: { data: { state: "passed" }, checks: { state: "passed" } } },
     ]);
     expect(readFileSync(page, "utf8")).toMatch(/Timeline of job 1.*worker, store.*Timeline of job 2/s);

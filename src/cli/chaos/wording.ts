@@ -102,7 +102,9 @@ export function listOpenCells({ verdict: { account } }: ChaosResult): readonly s
 /** Returns whether the text report prints the finding by itself. What is not judged appears among the gaps, unless it was answered. */
 export const isPrinted = ({ fails, level }: JudgedFinding): boolean => fails || level === "failure" || level === "warning";
 
-function listRestarts({ restarts }: ApplicationSummary): readonly string[] {
+function listRestarts({ restarts: all, hasLoad }: ApplicationSummary): readonly string[] {
+  // A load that has passed is repeated by design.
+  const restarts = all.filter(({ service }) => service !== undefined || !hasLoad);
   return [...new Set(restarts.map(nameOfReplica))].sort().map((replica) => {
     const own = restarts.filter((restart) => nameOfReplica(restart) === replica);
     const causes = new Set(own.map(({ code, fault }) => `${code} ${fault === undefined ? "before the first fault" : `after ${fault}`}`));

@@ -44,6 +44,7 @@ export interface Attack {
   readonly roundsMax?: number;
   /** One play and the pause after it usually take this long, if that is more than for a short fault. */
   readonly typicalMs?: number;
+  readonly restartsService?: boolean;
   /** Makes the targets of the last play new again. */
   undo?(): void;
   /** This is awaited after the fault has been healed, so that the attack can observe how the clients return. */

@@ -48,6 +48,8 @@ export interface NemesisOptions {
   readonly wait: (ms: number) => Promise<void>;
   /** This is awaited before each fault. */
   readonly beforeFault?: () => Promise<void>;
+  /** This is awaited before a fault that restarts a service. */
+  readonly beforeRestart?: () => Promise<void>;
   readonly onFault?: (name: string) => void;
   /** This is awaited after each fault has been healed. */
   readonly afterFault?: (fault: FaultRecord) => Promise<void>;
@@ -91,6 +93,7 @@ export class Nemesis {
       await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
       if (!this.#isStopped) await beforeFault?.();
       const attack = this.#isStopped ? undefined : await this.#chooseAttack(untried);
+      if (attack?.restartsService) await this.#options.beforeRestart?.();
       if (attack === undefined || this.#isStopped) continue;
       const record = await this.#attack(attack);
       const isSpoiled = record.outcome?.miss !== undefined || this.#options.isBreached?.(record) === true;

@@ -170,6 +170,7 @@ export function createServiceAttack(stage: Stage, verb: ServiceVerb, victim: str
     durationFactor: 4,
     roundsMax: victim === HOLDER ? 1 : countReplicasMax(findProcesses(stage, victim)),
     typicalMs: TYPICAL_MS,
+    restartsService: verb === "kill" || verb === "stop",
     findTargets: () => targets.state,
     undo: targets.undo,
     perform: async ({ aimAt, durationMs }) => {

@@ -197,7 +197,7 @@ export class Judges {
     const omissions = isForced ? [...this.observer.listOmissions(this.#findFaults), ...this.#listSilentServices(atMs)] : [];
     const hitMs = this.#options.faults.at(-1)?.startMs ?? atMs;
     for (const omission of omissions)
-      if (omission.client.user === instance && (omission.atMs ?? hitMs) < hitMs) this.observer.findings.add(omission);
+      if (omission.client.user === instance && (omission.atMs ?? hitMs) + RETURN_MS <= hitMs) this.observer.findings.add(omission);
     this.#exited.add(instance);
   }
 

@@ -41,6 +41,8 @@ export class Schedule {
         this.#options.onFault(name);
         application?.beginFault(toFlagName(name));
       },
+      // A restart would hide whether the service comes back by itself.
+      beforeRestart: () => this.#waitForClients(),
       afterFault: async () => application?.check(),
       mayBeCovered: () => this.#mayBeCovered(),
       ...(announce && { onCovered: () => this.#finishCoverage() }),
@@ -91,6 +93,12 @@ export class Schedule {
   /** Gives each client its time to come back from the last faults. The harm of those may also appear only after their check. */
   async awaitReturns(): Promise<void> {
     const { stage, application } = this.#options;
+    await this.#waitForClients();
+    if (!stage.signal.aborted) await application?.check();
+  }
+
+  async #waitForClients(): Promise<void> {
+    const { stage } = this.#options;
     const describe = (): string => "the clients to return";
     stage.waits.add(describe);
     for (const untilMs = Date.now() + RETURNS_MS_MAX; !stage.signal.aborted && Date.now() < untilMs;) {
@@ -99,7 +107,6 @@ export class Schedule {
       await stage.wait(RETURN_POLL_MS);
     }
     stage.waits.delete(describe);
-    if (!stage.signal.aborted) await application?.check();
   }
 
   async #finishCoverage(): Promise<void> {

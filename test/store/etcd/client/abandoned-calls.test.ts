@@ -72,19 +72,24 @@ test("an aborted write is cancelled without a grace period", async () => {
   await until("the server sees its end", () => write !== undefined && hasEnded(write.context));
 });
 
-test("a watch goes on or ends after writes that are aborted while their responses are on the way", async () => {
+// 6,000 responses make Node.js end the connection, which it must report. A call that is sent just then fails with it.
+test.each([
+  [600, false],
+  [6_000, true],
+])("a watch goes on or ends after %i writes that are aborted while their responses are on the way", async (count, mayEnd) => {
   const { client, abandon, store } = await holdingServer();
   const heard: string[] = [];
   const sink = { deliver: () => void heard.push("response"), closed: () => void heard.push("end") };
   client.watch({}, sink).create(WATCH);
   await until("the watch is created", () => heard.length === 1);
-  // So many responses make Node.js end the connection, which it must report.
-  for (const { release } of await abandon(6_000, "write")) release();
+  for (const { release } of await abandon(count, "write")) release();
   // The event must follow those responses on the connection.
   await new Promise(setImmediate);
   await store.api.put({}, WRITE);
   await until("the watch has its event or its end", () => heard.length === 2);
-  await client.range({}, rangeRequest({ key: utf8("b") }));
+  const read = async () => client.range({}, rangeRequest({ key: utf8("b") }));
+  if (mayEnd) await until("the client has a new connection", () => read().catch(() => false));
+  else await read();
 });
 
 test("closing the client cancels an aborted read, and leaves no timer", async () => {
