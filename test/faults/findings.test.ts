@@ -293,6 +293,16 @@ describe("a client whose calls alternate between masters", () => {
     });
   });
 
+  test("holds only the first round to the limit", async () => {
+    const turns = Array.from({ length: 60 }, (_, i) => call(1 + i, ["m1", "m2", "m3"][i % 3] as string));
+    const watcher = (master: string, second: number) => [
+      open(1, master, { user: master }),
+      open(second, "m3", { user: master, watch: master }),
+    ];
+    const { actions } = await play("long-cut", [...turns, ...watcher("m1", 12), ...watcher("m2", 43)]);
+    expect(actions).toBe("10 m1, 40 heal, 41 m2, 43 heal");
+  });
+
   test("has an outage if one kind of call is refused at once through the whole fault", async () => {
     expect(await play("long-cut", [...TURNS, ...heartbeats, ...refusals()])).toMatchObject({
       findings: "failure: stalled calls",

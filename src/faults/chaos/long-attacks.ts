@@ -65,14 +65,22 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
       uses = targets.take((candidates) => {
         const used = context.masters.names.filter((name) => candidates.some(({ master }) => master === name));
         masters = sortByUse(used, candidates).slice(0, minority);
-        return candidates.filter(({ master }) => masters.includes(master));
+        return candidates.filter((use) => masters.includes(use.master) || activity.isSpread(use));
       });
+      // A client that takes turns among the masters meets the fault at any of them, so only one round is held to the limit for it.
+      const spread = new Set(activity.uses(startMs).flatMap((use) => (activity.isSpread(use) ? toUseKey(use) : [])));
+      const newSpread = uses.filter((use) => spread.has(toUseKey(use)));
+      const awaitsTurns = newSpread.length > 0 || spread.size === 0;
       stage.tell({ kind: "failover began", state, startMs, masters, limitMs });
       const { uses: check, waits } = getChecks();
       const isOverdue = ({ client }: Use): boolean => stage.nowMs() - startMs >= limitMs[client.side];
       const wait = async (shortMs: number): Promise<void> => {
         await waitFor(stage, shortMs);
-        const isDecided = (): boolean => check.waitingUses.every(isOverdue) && waits.findReasonToHold(stage.nowMs()) === false;
+        const isDecided = (): boolean => {
+          const awaited = [...newSpread, ...check.waitingUses.filter((use) => !spread.has(toUseKey(use)))];
+          const reason = waits.findReasonToHold(stage.nowMs());
+          return awaited.every(isOverdue) && (reason === false || (reason === true && !awaitsTurns));
+        };
         await stage.waitUntil(isDecided, Number.POSITIVE_INFINITY, () => describeWait(waits.findReasonToHold(stage.nowMs()), check));
         isCutShort = stage.isOver();
         const revision = check.waitingUses.length > 0 && !isCutShort ? await stage.readRevision() : 0;
