@@ -11,6 +11,8 @@ const TIMED = [
   ...["watcher", "reader", "producer", "lock-holder", "kv-watch", "kv-lock", "checkpoints", "py-gateway"],
   ...["go-election", "go-request", "go-worker", "go-lock-queue", "go-operator", "api-watcher"],
 ];
+/** The API offers no fence, so a leader that `pause@holder` froze may write once more. That is true, and is reported as a warning. */
+const EXPECTED_WARNING = "go-operator has the warning: unfenced write";
 
 export interface BugsOptions {
   /** By default all clients run. A bug brings its twin, and "correct" stands for all clients without a bug. */
@@ -38,14 +40,12 @@ async function playSeed(rows: readonly Row[], options: PlayOptions) {
   const bugs = rows.filter(({ bug }) => bug !== undefined);
   // A bug makes a fault last to its limit. With a cluster for each side, the limits of the two sides do not add up.
   const sides = [...Map.groupBy(bugs, ({ side }) => side).values()];
-  const [correct, ...faulty] = await Promise.all([
-    playCorrect(
-      rows.filter(({ bug }) => bug === undefined),
-      options,
-    ),
-    ...sides.map((group) => playUntilAllMet(group, options)),
-  ]);
-  const ofBugs = mergePlays(faulty);
+  // The bugs come afterwards, because a flood of theirs stalls a small machine, and a fault that meets a stall has no verdict.
+  const correct = await playCorrect(
+    rows.filter(({ bug }) => bug === undefined),
+    options,
+  );
+  const ofBugs = mergePlays(await Promise.all(sides.map((group) => playUntilAllMet(group, options))));
   const { report, results } = mergePlays([correct.played, ofBugs]);
   const missed = bugs.filter((row) => !isNamed(row, results)).map(({ name }) => name);
   const namedCount = bugs.length - missed.length;
@@ -94,7 +94,7 @@ export async function timeSystem(options: BugsOptions, jobCounts: readonly numbe
     const { played, wrong: problems } = await playCorrect(rows, { ...options, jobs });
     texts.push(played.report, formatResults(played.results));
     times.push(`${rows.length} processes with --jobs ${jobs}: ${formatShortDuration(performance.now() - startMs)}`);
-    wrong.push(...problems.map((problem) => `--jobs ${jobs}: ${problem}`));
+    wrong.push(...problems.filter((problem) => problem !== EXPECTED_WARNING).map((problem) => `--jobs ${jobs}: ${problem}`));
   }
   return { text: [...texts, ...times].join("\n"), wrong };
 }
