@@ -272,7 +272,10 @@ export class SchedulingQueue {
   #flushLater(): void {
     this.#flush = this.#o.clock.after(UNSCHEDULABLE_FLUSH_MS, () => {
       const before = this.#o.clock.monotonicMs() - UNSCHEDULABLE_MAX_MS;
-      for (const pod of this.#pods.values()) if (pod.state === "unschedulable" && pod.sinceMs < before) this.#place(pod);
+      // A claim can become usable without an event that says so, so the pods that wait for one are looked at too.
+      const isWaiting = (pod: QueuedPod): boolean =>
+        pod.state === "unschedulable" || (pod.state === "gated" && this.#unschedulable.has(pod));
+      for (const pod of this.#pods.values()) if (isWaiting(pod) && pod.sinceMs < before) this.#place(pod);
       this.#flushLater();
     });
   }

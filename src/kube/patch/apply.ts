@@ -109,10 +109,8 @@ function merge(base: KubeObject, applied: JsonObject, before: Owners, write: Wri
   const last = before.get(id);
   const owners = new Map(before).set(id, { ...self, fields, time: last?.time, entry: undefined });
   const merged = mergeTyped(t, base as Json, applied);
-  // Controllers apply the same fields again and again, and then nothing can be removed. A null or {} that has been filled since does not
-  // count as the same field: Kubernetes removes it unless its contents have an owner.
-  const keepsAllFields =
-    last?.apiVersion === write.apiVersion && isEmpty(difference(last.fields, intersection(fields, fieldsIn(t, merged))));
+  // Controllers apply the same fields again and again, and then nothing can be removed.
+  const keepsAllFields = last?.apiVersion === write.apiVersion && isEmpty(difference(last.fields, fields));
   const object = keepsAllFields ? merged : pruned(merged, owners, last, write);
   const comparison = changes(base, object as KubeObject, write);
   const taken = takenFrom(base, object as KubeObject, owners, comparison, write, id);

@@ -112,7 +112,7 @@ function mergedList(t: Typing, list: ListSchema, base: Value, over: Value): Valu
 
 // ---------------------------------------------------------------- without some of it
 
-/** null: nothing is left. */
+/** An object or a list that loses all of its members becomes null. Only Kubernetes 1.36.0 to 1.36.2 kept it, empty. */
 export function without(t: Typing, value: Json, fields: Fields): Json {
   return isEmpty(fields) ? value : removed(t, t.root, value, fields);
 }
@@ -122,33 +122,25 @@ function removed(t: Typing, type: Type, value: Json, fields: Fields): Json {
   if (parts.kind === "list") return removedItems(t, parts, value, fields);
   if (!isObject(value) || isEmpty(value)) return null;
   const result: JsonObject = {};
-  let matched = false;
   for (const key of Object.keys(value)) {
     const node = fields[`f:${key}`] as Fields | undefined;
     const inner = value[key] as Json;
     if (node === undefined) setKey(result, key, inner);
     else if (!isOut(node)) {
-      matched = true;
       const type = t.member(parts, key);
-      setKey(result, key, type === undefined ? inner : emptied(inner, removed(t, type, inner, node)));
+      setKey(result, key, type === undefined ? inner : removed(t, type, inner, node));
     }
   }
-  return isEmpty(result) && !matched ? null : result;
+  return isEmpty(result) ? null : result;
 }
 function removedItems(t: Typing, list: ListSchema, value: Json, fields: Fields): Json {
-  if (!Array.isArray(value) || value.length === 0) return null;
+  if (!Array.isArray(value)) return null;
   const kept: Json[] = [];
-  let matched = false;
   for (const item of value) {
     const node = fields[elementOf(t, list, item)] as Fields | undefined;
     if (node === undefined) kept.push(item);
-    else if (!isOut(node)) {
-      matched = true;
-      kept.push(emptied(item, removed(t, t.items(list), item, node)));
-    }
+    else if (!isOut(node)) kept.push(removed(t, t.items(list), item, node));
   }
-  return kept.length === 0 && !matched ? null : kept;
+  return kept.length === 0 ? null : kept;
 }
 const isOut = (node: Fields): boolean => isEmpty(node) || node["."] !== undefined;
-/** What only loses what is in it stays, empty. */
-const emptied = (before: Json, after: Json): Json => (after !== null ? after : Array.isArray(before) ? [] : isObject(before) ? {} : null);

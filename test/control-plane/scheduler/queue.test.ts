@@ -175,6 +175,19 @@ describe("the queue", () => {
     expect(queue.pop()?.attempts).toBe(1);
     queue.stop();
   });
+  test("tries a pod after five minutes whose claim became usable without an event", () => {
+    let claims: readonly ResourceClaim[] | string = "not its owner";
+    const hints = { claimsOf: () => claims, isDevice: () => false, labelsOf: () => ({}) };
+    const clock = new ManualClock();
+    const queue = new SchedulingQueue({ clock, hints, wake: () => {} });
+    queue.set(podInfo(pod("p")), false);
+    clock.advance(330_001);
+    expect(names(queue)).toEqual([]);
+    claims = [];
+    clock.advance(330_001);
+    expect(names(queue)).toEqual(["p"]);
+    queue.stop();
+  });
   test("after five minutes everything is tried", () => {
     const { clock, queue } = queueAt();
     queue.set(podInfo(pod("p")), false);

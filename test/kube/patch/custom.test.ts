@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { JsonObject } from "../../../src/kube/meta/index.ts";
+import type { Json, JsonObject } from "../../../src/kube/meta/index.ts";
 import type { FieldSchema, KindSchema, ObjectSchema, Schema } from "../../../src/kube/schema/index.ts";
 import { applyBy, ownersOf } from "./kinds.ts";
 
@@ -42,11 +42,20 @@ test("a custom object is divided as its schema says, and where that says nothing
   expect(next["spec"]).toEqual({ tags: ["a", "b"], parts: [{ id: "1", size: "s" }], whole: ["x"], free: { a: { b: 1, l: [1], c: 2 } } });
   expect(() => apply(made, { free: { a: { l: [2] } } }, "two")).toThrow(".spec.free.a.l");
 });
-test("applying null again removes items that have no owner, and keeps those of another manager", () => {
+test.each<[string, Json, Json]>([
+  ["free", { a: 1, b: { c: 2 } }, null],
+  ["free", { a: 1 }, {}],
+  ["tags", ["a", "b"], null],
+  ["parts", [{ id: "1", size: "s" }], null],
+])("%s is null after its only owner has applied %j and then %j", (name, filled, cleared) => {
+  const made = apply(undefined, { [name]: filled, whole: ["x"] });
+  expect(apply(made, { [name]: cleared, whole: ["x"] })["spec"]).toEqual({ [name]: null, whole: ["x"] });
+});
+test("applying null again keeps the items that admission or another manager has added", () => {
   const cleared = { tags: null, whole: ["x"] };
   const made = apply(undefined, cleared);
   const filledByAdmission = { ...made, spec: { ...cleared, tags: ["b", "a"] } };
-  expect(apply(filledByAdmission, cleared)["spec"]).toEqual({ whole: ["x"] });
+  expect(apply(filledByAdmission, cleared)["spec"]).toEqual({ tags: ["b", "a"], whole: ["x"] });
   const filledByOther = apply(made, { tags: ["b", "a"] }, "two");
   expect(apply(filledByOther, cleared)["spec"]).toEqual({ tags: ["b", "a"], whole: ["x"] });
 });

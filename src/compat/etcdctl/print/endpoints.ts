@@ -83,7 +83,6 @@ function printStatusFields(printer: Printer, { endpoint, response }: EndpointRes
     Leader: response.leader,
     IsLearner: response.isLearner,
     RaftIndex: response.raftIndex,
-    RaftTerm: response.raftTerm,
     RaftAppliedIndex: response.raftAppliedIndex,
     Errors: encodeText(`[${response.errors.join(" ")}]`),
     Endpoint: quoteText(endpoint),

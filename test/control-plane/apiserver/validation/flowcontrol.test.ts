@@ -59,6 +59,12 @@ describe("priority levels", () => {
     });
   const hand = "spec.limited.limitResponse.queuing.handSize";
   const cases = [
+    { name: "it needs a type", body: of({}), told: ["spec.type: Required value"] },
+    {
+      name: "so does its response",
+      body: of({ type: "Limited", limited: { limitResponse: {} } }),
+      told: ["spec.limited.limitResponse.type: Required value"],
+    },
     { name: "six of 64 fit into a hash", body: queues({}), told: [] },
     {
       name: "eight of 100000 do not",

@@ -35,11 +35,13 @@ function queuingErrors(queuing: JsonObject, path: string): Errors {
   if (queues > QUEUES_MAX) errors.push(invalid(`${path}.queues`, queues, `must not be greater than ${QUEUES_MAX}`));
   return [...errors, ...handErrors(hand, queues, `${path}.handSize`)];
 }
+const typeErrors = (path: string, type: string, types: readonly string[]): Errors =>
+  type === "" ? [required(path, "")] : oneOf(path, type, types);
 function responseErrors(response: JsonObject, path: string): Errors {
   const [type, queuing] = [text(response, "type"), child(response, "queuing")];
   const at = `${path}.queuing`;
   if (type === "Reject") return forbiddenWhen(queuing !== undefined, at, "must be nil if limited.limitResponse.type is not Limited");
-  if (type !== "Queue") return oneOf(`${path}.type`, type, RESPONSES);
+  if (type !== "Queue") return typeErrors(`${path}.type`, type, RESPONSES);
   return queuing ? queuingErrors(queuing, at) : [required(at, "must not be empty if limited.limitResponse.type is Limited")];
 }
 const sharesErrors = (part: JsonObject, path: string): Errors => {
@@ -70,7 +72,7 @@ function specErrors(spec: JsonObject, name: string): Errors {
     pushAll(errors, forbiddenWhen(exempt !== undefined, "spec.exempt", "must be nil if the type is Limited"));
     if (limited) pushAll(errors, limitedErrors(limited, "spec.limited"));
     else errors.push(required("spec.limited", "must not be empty when type is Limited"));
-  } else pushAll(errors, oneOf("spec.type", type, TYPES));
+  } else pushAll(errors, typeErrors("spec.type", type, TYPES));
   return errors;
 }
 function fixedErrors(spec: JsonObject, name: string): Errors {
