@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { assertDefined } from "../src/lib/base/index.ts";
-import { type Field, readSource, type Schema } from "./kubernetes-source.ts";
+import { type Field, openapiName, readSource, type Schema } from "./kubernetes-source.ts";
 
 const OUT = resolve(import.meta.dirname, "../src/kube/schema/gen/messages.ts");
 const { fields, openapi, objects } = readSource(process.argv[2]);
@@ -45,10 +45,6 @@ const SCALARS: Table = { string: "s", bool: "b", int32: "i", int64: "l", double:
 /** Structs in the original: Go's omitempty has no effect on them, so their zero is printed. */
 const STRUCTS = "tuDaqo";
 
-const openapiName = (message: string) =>
-  `io.k8s.${message.slice("k8s.io.".length)}`
-    .replace("kube_aggregator", "kube-aggregator")
-    .replace("apiextensions_apiserver", "apiextensions-apiserver");
 const packageOf = (message: string) => message.slice(0, message.lastIndexOf("."));
 const baseOf = (message: string) => message.slice(message.lastIndexOf(".") + 1);
 const isSkipped = (m: string) =>

@@ -1,8 +1,8 @@
-// Reads from a checkout of Kubernetes what generate-kube-tables.ts needs: facts only, no descriptions.
+// Reads from a checkout of Kubernetes what the generators need: facts only, no descriptions.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 
 /** What Go's tags and markers say about a field. */
@@ -13,6 +13,7 @@ interface GoFacts {
   readonly json?: string;
   readonly enum?: readonly string[];
   readonly default?: string;
+  readonly gates?: readonly string[];
 }
 /** `n` is the field's number in protobuf, `t` its type, and `rep` is set if it is repeated. */
 export interface Field extends GoFacts {
@@ -44,6 +45,7 @@ const STRUCT = /^type (\w+) struct \{\n([\s\S]*?)^\}/gm;
 /** A field, or an embedded type, with its tags. */
 const FIELD = /^\t(?:(\w+)\s+)?([*[\]\w.]+)\s+`([^`]*)`/;
 const ENUM = /^\/\/ \+enum\n(?:\/\/.*\n)*type (\w+) string$/gm;
+const GATES = /^\t\/\/ ?\+featureGate=(.*)$/;
 const DEFAULT = /^\t\/\/ \+default=(.*)$/;
 
 const OPENAPI = "api/openapi-spec/swagger.json";
@@ -52,11 +54,24 @@ const OBJECTS = `${MODULES}/api/testdata/HEAD`;
 
 const HELP = `It needs a checkout of Kubernetes, of the release to move to:
   git clone --depth 1 --branch v1.37.0 https://github.com/kubernetes/kubernetes
-  node scripts/generate-kube-tables.ts kubernetes`;
+  node scripts/${basename(process.argv[1] ?? "")} kubernetes`;
 function fail(why: string): never {
   console.error(`${why}\n${HELP}`);
   process.exit(2);
 }
+
+/** Returns the folder if it has all of these parts. Otherwise it says what is missing, and ends the program. */
+export function requireParts(folder: string | undefined, parts: readonly string[]): string {
+  if (folder === undefined || folder.startsWith("-")) fail("The source is missing.");
+  if (!existsSync(folder)) fail(`${folder} does not exist.`);
+  for (const part of parts) if (!existsSync(join(folder, part))) fail(`${folder} has no ${part}.`);
+  return folder;
+}
+
+export const openapiName = (message: string): string =>
+  `io.k8s.${message.slice("k8s.io.".length)}`
+    .replace("kube_aggregator", "kube-aggregator")
+    .replace("apiextensions_apiserver", "apiextensions-apiserver");
 
 const filesIn = (folder: string, ending: string) =>
   readdirSync(folder, { recursive: true, encoding: "utf8" })
@@ -85,8 +100,10 @@ function readEnums(sources: readonly string[]): Enums {
 function readStruct(body: string, enums: Enums): ReadonlyMap<string, GoFacts> {
   const fields = new Map<string, GoFacts>();
   let standard: string | undefined;
+  let gates: string[] = [];
   for (const line of body.split("\n")) {
     standard = DEFAULT.exec(line)?.[1] ?? standard;
+    gates.push(...(GATES.exec(line)?.[1]?.match(/\w+/g) ?? []));
     const [, own, type, tags = ""] = FIELD.exec(line) ?? [];
     if (type === undefined) continue;
     const [json = "", ...options] = (/json:"([^"]*)"/.exec(tags)?.[1] ?? "").split(",");
@@ -101,8 +118,10 @@ function readStruct(body: string, enums: Enums): ReadonlyMap<string, GoFacts> {
         ...(json !== "" && json !== name && { json }),
         ...(values !== undefined && { enum: values }),
         ...(standard !== undefined && { default: standard }),
+        ...(gates.length > 0 && { gates }),
       });
     standard = undefined;
+    gates = [];
   }
   return fields;
 }
@@ -116,7 +135,8 @@ const PROTO_FIELD = /^ {2}(?:(optional|repeated) )?(map<\w+, ?[\w.]+>|[\w.]+) (\
 /** Packages that only tests of Kubernetes use. */
 const TEST_PACKAGES = /\/apis\/(?:example2?|testapigroup)\//;
 /** The fields of all messages that Kubernetes generates from its types. */
-function readFields(checkout: string): Source["fields"] {
+export function readFields(checkout: string): Source["fields"] {
+  requireParts(checkout, [MODULES]);
   const fields: Source["fields"] = {};
   for (const file of filesIn(join(checkout, MODULES), "generated.proto").filter((f) => !TEST_PACKAGES.test(f))) {
     const proto = readFileSync(file, "utf8");
@@ -135,7 +155,7 @@ function readFields(checkout: string): Source["fields"] {
 
 const readJson = <T>(file: string): T => JSON.parse(readFileSync(file, "utf8"));
 function readCheckout(folder: string): Source {
-  for (const part of [MODULES, OBJECTS]) if (!existsSync(join(folder, part))) fail(`${folder} has no ${part}.`);
+  requireParts(folder, [OBJECTS]);
   return {
     fields: readFields(folder),
     openapi: readJson<{ definitions: Source["openapi"] }>(join(folder, OPENAPI)).definitions,
@@ -164,8 +184,7 @@ function readFacts(folder: string): Source {
 }
 
 /** Fields of all messages, OpenAPI's definitions, and an object of each kind with every field set. Says what is missing, and ends. */
-export function readSource(folder: string | undefined): Source {
-  if (folder === undefined || folder.startsWith("-")) fail("The source is missing.");
-  if (!existsSync(folder)) fail(`${folder} does not exist.`);
+export function readSource(argument: string | undefined): Source {
+  const folder = requireParts(argument, []);
   return existsSync(join(folder, OPENAPI)) ? readCheckout(folder) : readFacts(folder);
 }

@@ -229,7 +229,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "kube/meta": { may: ["lib/base"], pure: true },
   // A type for each kind, and where each is served.
   "kube/api": { may: ["kube/meta"], pure: true },
-  "kube/schema": { may: ["lib/base/yaml", "lib/base", "kube/meta"], pure: true },
+  "kube/schema": { may: ["lib/base/yaml", "lib/base", "kube/api", "kube/meta"], pure: true },
   "kube/patch": { may: ["kube/meta", "kube/schema"], pure: true },
   "kube/volumes": { may: ["kube/api", "kube/meta"], pure: true },
   // The dashboard's page loads it too.
@@ -302,7 +302,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   // What expressions of admission and of device selectors may say.
   "kube/expressions": { may: ["kube/api", "kube/meta", "kube/schema", "kube/cel"], pure: true },
-  "control-plane/apiserver/validation": { may: ["lib/base", "lib/base/ip", "lib/pki/codec", "kube/meta", "kube/expressions"], pure: true },
+  "control-plane/apiserver/validation": {
+    may: ["lib/base", "lib/base/ip", "lib/pki/codec", "kube/meta", "kube/schema", "kube/expressions"],
+    pure: true,
+  },
   // node: the signature of a certificate signing request is checked.
   "control-plane/apiserver/resources": {
     may: ["lib/base", "lib/pki", "lib/pki/codec", "kube/api", "kube/meta", "kube/schema", "control-plane/apiserver/validation"],
@@ -377,7 +380,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: ["kube/secrets", "lib/base", "lib/host", "control-plane/apiserver/resources", "control-plane/apiserver/chain"],
     node: true,
   },
-  "control-plane/apiserver/printers": { may: ["lib/base", "kube/meta", "control-plane/apiserver/resources"] },
+  "control-plane/apiserver/printers": { may: ["lib/base", "kube/meta", "kube/schema", "control-plane/apiserver/resources"] },
   "control-plane/apiserver/chain": {
     may: ["lib/http", "lib/base", "lib/host", "kube/meta", "control-plane/apiserver/resources"],
     node: true,
@@ -956,7 +959,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "node/registry/catalog": { may: ["lib/base", "lib/host", "store/etcd/api", "node/images/format"] },
   // kube-apiserver's command line, without a server.
-  "compat/apiserver-flags": { may: ["lib/base/ip", "cluster/settings"] },
+  "compat/apiserver-flags": { may: ["lib/base/ip", "kube/meta", "cluster/settings"] },
   // The masters' part of the nodes' volumes, addresses and metrics.
   "master/addons": {
     may: [

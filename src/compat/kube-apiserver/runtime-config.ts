@@ -1,8 +1,9 @@
 import { builtinRows } from "../../control-plane/apiserver/index.ts";
+import { KUBERNETES_RELEASE } from "../../kube/meta/index.ts";
 import type { Log } from "../../lib/host/index.ts";
 import { type Flags, findUnsupported, findUnsupportedGates, readBoolean, type ToggleResult } from "../apiserver-flags/index.ts";
 
-// Checks kube-apiserver's flags --runtime-config and --feature-gates. Trimast serves all stable APIs of Kubernetes 1.36 with the
+// Checks kube-apiserver's flags --runtime-config and --feature-gates. Trimast serves all stable APIs of its Kubernetes release with the
 // default gates, and cannot switch any of them on or off.
 
 /**
@@ -14,7 +15,7 @@ export function checkGatesAndApis(flags: Flags, log: Pick<Log, "warn">): void {
   const apis = findUnsupported("runtime-config", flags.list("runtime-config"), (key, value) => evaluateEntry(key, value, servedKeys));
   const gates = findUnsupportedGates(flags);
   if (apis.length === 0 && gates.length === 0) return;
-  log.warn("ignoring unsupported APIs and feature gates: only the defaults of Kubernetes 1.36 are implemented", {
+  log.warn(`ignoring unsupported APIs and feature gates: only the defaults of Kubernetes ${KUBERNETES_RELEASE} are implemented`, {
     ...(apis.length > 0 && { apis: apis.join(", ") }),
     ...(gates.length > 0 && { gates: gates.join(", ") }),
   });
@@ -59,7 +60,8 @@ function evaluateEntry(key: string, value: string, servedKeys: ReadonlySet<strin
 
   const { isAnyServed, unservedApis } = findCoverage(key, servedKeys);
   // An attempt to disable a served API cannot be ignored, because it may be meant to restrict access.
-  if (!isOn && isAnyServed) return { kind: "rejected", why: "switching off an API that is on by default in 1.36 is not supported" };
+  if (!isOn && isAnyServed)
+    return { kind: "rejected", why: `switching off an API that is on by default in ${KUBERNETES_RELEASE} is not supported` };
   if (!isOn || unservedApis === undefined) return { kind: "unchanged" };
 
   const isWellFormed = WILDCARD_KEYS.has(key) || API_KEY.test(key);

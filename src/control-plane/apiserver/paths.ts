@@ -1,4 +1,4 @@
-import { encodeJson, KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION } from "../../kube/meta/index.ts";
+import { encodeJson, KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION, MIN_COMPATIBILITY_MINOR } from "../../kube/meta/index.ts";
 import { EXPOSITION_TYPE, type Family, familiesText, type Labels } from "../../lib/base/index.ts";
 import { type ApiResponse, bytesResponse, JSON_TYPE, jsonText } from "./chain/index.ts";
 import { HEALTH_CHECKS } from "./health.ts";
@@ -47,10 +47,10 @@ export const versionPath: PathHandler = (_request, info) => {
   const version = {
     major,
     minor,
-    emulationMajor: "1",
-    emulationMinor: "36",
-    minCompatibilityMajor: "1",
-    minCompatibilityMinor: "35",
+    emulationMajor: major,
+    emulationMinor: minor,
+    minCompatibilityMajor: major,
+    minCompatibilityMinor: MIN_COMPATIBILITY_MINOR,
     ...build,
   };
   return bytesResponse(200, JSON_TYPE, jsonText(version, true));

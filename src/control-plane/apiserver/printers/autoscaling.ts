@@ -2,7 +2,7 @@ import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
 import { lookupTable } from "../../../lib/base/index.ts";
 import { at, int, list, NONE, text, UNKNOWN, UNSET } from "./cells.ts";
 import { AGE, NAME, string, table } from "./columns.ts";
-import type { Printer } from "./types.ts";
+import type { PrinterTable } from "./types.ts";
 
 const SHOWN = 2;
 const isThere = (value: Json | undefined): boolean => value !== undefined && value !== null;
@@ -42,8 +42,8 @@ function targets(o: KubeObject): string {
   return all.slice(0, SHOWN).join(", ") + more;
 }
 
-export const AUTOSCALING: Readonly<Record<string, Printer>> = {
-  "autoscaling/HorizontalPodAutoscaler": table(
+export const AUTOSCALING = {
+  horizontalPodAutoscalers: table(
     NAME,
     string("Reference", (o) => `${text(at(o, "spec", "scaleTargetRef", "kind"))}/${text(at(o, "spec", "scaleTargetRef", "name"))}`),
     string("Targets", targets),
@@ -52,4 +52,4 @@ export const AUTOSCALING: Readonly<Record<string, Printer>> = {
     string("Replicas", (o) => int(at(o, "status", "currentReplicas"))),
     AGE,
   ),
-};
+} satisfies PrinterTable;

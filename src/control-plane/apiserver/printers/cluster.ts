@@ -2,7 +2,7 @@ import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
 import { accessModes, at, count, int, list, NONE, ofType, text, UNKNOWN, UNSET } from "./cells.ts";
 import { AGE, boolean, integer, NAME, NAME_AND_AGE, named, nameOf, string, table, wide, wideName } from "./columns.ts";
 import { ageOf } from "./duration.ts";
-import type { Printer } from "./types.ts";
+import type { Printer, PrinterTable } from "./types.ts";
 
 function nodeStatus(o: KubeObject): string {
   // The last of a type counts here.
@@ -82,8 +82,8 @@ export const EVENT: Printer = table(
   wideName("Name", nameOf),
 );
 
-export const CLUSTER: Readonly<Record<string, Printer>> = {
-  "/Node": table(
+export const CLUSTER = {
+  nodes: table(
     NAME,
     string("Status", nodeStatus),
     string("Roles", roles),
@@ -95,25 +95,25 @@ export const CLUSTER: Readonly<Record<string, Printer>> = {
     wide("Kernel-Version", kernel),
     wide("Container-Runtime", (o) => nodeInfo(o, "containerRuntimeVersion") || UNKNOWN),
   ),
-  "/Event": EVENT,
-  "/Namespace": table(
+  events: EVENT,
+  namespaces: table(
     NAME,
     string("Status", (o) => text(at(o, "status", "phase"))),
     AGE,
   ),
-  "/Secret": table(
+  secrets: table(
     NAME,
     string("Type", (o) => text(o["type"] as Json)),
     string("Data", (o) => count(o["data"] as Json)),
     AGE,
   ),
-  "/ConfigMap": table(
+  configMaps: table(
     NAME,
     string("Data", (o) => count(o["data"] as Json) + count(o["binaryData"] as Json)),
     AGE,
   ),
-  "/ServiceAccount": NAME_AND_AGE,
-  "/ComponentStatus": table(
+  serviceAccounts: NAME_AND_AGE,
+  componentStatuses: table(
     NAME,
     string("Status", (o) => {
       const found = healthy(o);
@@ -122,8 +122,8 @@ export const CLUSTER: Readonly<Record<string, Printer>> = {
     string("Message", (o) => text(healthy(o)?.["message"])),
     string("Error", (o) => text(healthy(o)?.["error"])),
   ),
-  "/ResourceQuota": table(NAME, string("Request", quota(false)), string("Limit", quota(true)), AGE),
-  "/PersistentVolume": table(
+  resourceQuotas: table(NAME, string("Request", quota(false)), string("Limit", quota(true)), AGE),
+  persistentVolumes: table(
     NAME,
     string("Capacity", (o) => text(at(o, "spec", "capacity", "storage"), "0")),
     string("Access Modes", (o) => accessModes(at(o, "spec", "accessModes"))),
@@ -136,7 +136,7 @@ export const CLUSTER: Readonly<Record<string, Printer>> = {
     AGE,
     volumeMode,
   ),
-  "/PersistentVolumeClaim": table(
+  persistentVolumeClaims: table(
     NAME,
     string("Status", phase),
     string("Volume", (o) => text(at(o, "spec", "volumeName"))),
@@ -147,7 +147,7 @@ export const CLUSTER: Readonly<Record<string, Printer>> = {
     AGE,
     volumeMode,
   ),
-  "storage.k8s.io/StorageClass": table(
+  storageClasses: table(
     named("Name", (o) => nameOf(o) + (isDefaultClass(o) ? " (default)" : "")),
     string("Provisioner", (o) => text(o["provisioner"] as Json)),
     string("ReclaimPolicy", (o) => text(o["reclaimPolicy"] as Json, "Delete")),
@@ -155,12 +155,12 @@ export const CLUSTER: Readonly<Record<string, Printer>> = {
     string("AllowVolumeExpansion", (o) => o["allowVolumeExpansion"] === true),
     AGE,
   ),
-  "storage.k8s.io/VolumeAttributesClass": table(
+  volumeAttributesClasses: table(
     NAME,
     string("DriverName", (o) => text(o["driverName"] as Json)),
     AGE,
   ),
-  "storage.k8s.io/VolumeAttachment": table(
+  volumeAttachments: table(
     NAME,
     named("Attacher", (o) => text(at(o, "spec", "attacher"))),
     string("PV", (o) => text(at(o, "spec", "source", "persistentVolumeName"))),
@@ -168,12 +168,12 @@ export const CLUSTER: Readonly<Record<string, Printer>> = {
     boolean("Attached", (o) => at(o, "status", "attached") === true),
     AGE,
   ),
-  "storage.k8s.io/CSINode": table(
+  csiNodes: table(
     NAME,
     integer("Drivers", (o) => count(at(o, "spec", "drivers"))),
     AGE,
   ),
-  "storage.k8s.io/CSIDriver": table(
+  csiDrivers: table(
     NAME,
     boolean("AttachRequired", (o) => at(o, "spec", "attachRequired") !== false),
     boolean("PodInfoOnMount", (o) => at(o, "spec", "podInfoOnMount") === true),
@@ -190,4 +190,4 @@ export const CLUSTER: Readonly<Record<string, Printer>> = {
     string("Modes", (o) => ((at(o, "spec", "volumeLifecycleModes") as string[] | undefined) ?? []).join(",") || NONE),
     AGE,
   ),
-};
+} satisfies PrinterTable;

@@ -3,7 +3,7 @@ import { pushAll } from "../../../lib/base/index.ts";
 import { at, count, int, list, NONE, ofType, text, UNSET } from "./cells.ts";
 import { AGE, boolean, integer, NAME, NAME_AND_AGE, nameOf, PLAIN_NAME, string, table, wide } from "./columns.ts";
 import { humanDuration } from "./duration.ts";
-import type { Printer } from "./types.ts";
+import type { Printer, PrinterTable } from "./types.ts";
 
 const orNotApplicable = (value: Json | undefined): string => (value === undefined || value === null ? "N/A" : String(value));
 
@@ -117,17 +117,17 @@ export const SCALE: Printer = table(
   AGE,
 );
 
-export const CONTROL: Readonly<Record<string, Printer>> = {
-  "policy/PodDisruptionBudget": table(
+export const CONTROL = {
+  podDisruptionBudgets: table(
     NAME,
     string("Min Available", (o) => orNotApplicable(at(o, "spec", "minAvailable"))),
     string("Max Unavailable", (o) => orNotApplicable(at(o, "spec", "maxUnavailable"))),
     integer("Allowed Disruptions", (o) => int(at(o, "status", "disruptionsAllowed"))),
     AGE,
   ),
-  "rbac.authorization.k8s.io/RoleBinding": binding,
-  "rbac.authorization.k8s.io/ClusterRoleBinding": binding,
-  "certificates.k8s.io/CertificateSigningRequest": table(
+  roleBindings: binding,
+  clusterRoleBindings: binding,
+  certificateSigningRequests: table(
     NAME,
     AGE,
     string("SignerName", (o) => text(at(o, "spec", "signerName"), NONE)),
@@ -135,19 +135,19 @@ export const CONTROL: Readonly<Record<string, Printer>> = {
     string("RequestedDuration", requestedDuration),
     string("Condition", signingState),
   ),
-  "coordination.k8s.io/Lease": table(
+  leases: table(
     NAME,
     string("Holder", (o) => text(at(o, "spec", "holderIdentity"))),
     AGE,
   ),
-  "admissionregistration.k8s.io/MutatingWebhookConfiguration": webhooks,
-  "admissionregistration.k8s.io/ValidatingWebhookConfiguration": webhooks,
-  "admissionregistration.k8s.io/ValidatingAdmissionPolicy": policy("validations", "Validations"),
-  "admissionregistration.k8s.io/MutatingAdmissionPolicy": policy("mutations", "Mutations"),
-  "admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding": policyBinding,
-  "admissionregistration.k8s.io/MutatingAdmissionPolicyBinding": policyBinding,
-  "flowcontrol.apiserver.k8s.io/FlowSchema": flowSchemas,
-  "flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration": table(
+  mutatingWebhookConfigurations: webhooks,
+  validatingWebhookConfigurations: webhooks,
+  validatingAdmissionPolicies: policy("validations", "Validations"),
+  mutatingAdmissionPolicies: policy("mutations", "Mutations"),
+  validatingAdmissionPolicyBindings: policyBinding,
+  mutatingAdmissionPolicyBindings: policyBinding,
+  flowSchemas: flowSchemas,
+  priorityLevelConfigurations: table(
     NAME,
     string("Type", (o) => text(at(o, "spec", "type"))),
     string("NominalConcurrencyShares", limited("nominalConcurrencyShares")),
@@ -156,29 +156,29 @@ export const CONTROL: Readonly<Record<string, Printer>> = {
     string("QueueLengthLimit", limited("limitResponse", "queuing", "queueLengthLimit")),
     AGE,
   ),
-  "scheduling.k8s.io/PriorityClass": table(
+  priorityClasses: table(
     NAME,
     integer("Value", (o) => int(o["value"] as Json)),
     boolean("Global-Default", (o) => o["globalDefault"] === true),
     AGE,
     string("PreemptionPolicy", (o) => text(o["preemptionPolicy"] as Json)),
   ),
-  "node.k8s.io/RuntimeClass": table(
+  runtimeClasses: table(
     NAME,
     string("Handler", (o) => text(o["handler"] as Json)),
     AGE,
   ),
-  "resource.k8s.io/DeviceClass": NAME_AND_AGE,
-  "resource.k8s.io/ResourceClaim": table(NAME, string("State", claimState), AGE),
-  "resource.k8s.io/ResourceClaimTemplate": NAME_AND_AGE,
-  "resource.k8s.io/ResourceSlice": table(
+  deviceClasses: NAME_AND_AGE,
+  resourceClaims: table(NAME, string("State", claimState), AGE),
+  resourceClaimTemplates: NAME_AND_AGE,
+  resourceSlices: table(
     NAME,
     string("Node", (o) => text(at(o, "spec", "nodeName"))),
     string("Driver", (o) => text(at(o, "spec", "driver"))),
     string("Pool", (o) => text(at(o, "spec", "pool", "name"))),
     AGE,
   ),
-  "apiregistration.k8s.io/APIService": table(
+  apiServices: table(
     NAME,
     string("Service", (o) => {
       const service = at(o, "spec", "service");
@@ -187,4 +187,4 @@ export const CONTROL: Readonly<Record<string, Printer>> = {
     string("Available", serviceState),
     AGE,
   ),
-};
+} satisfies PrinterTable;

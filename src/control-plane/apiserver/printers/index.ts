@@ -1,4 +1,5 @@
 import type { KubeObject } from "../../../kube/meta/index.ts";
+import { indexByKind } from "../../../kube/schema/index.ts";
 import type { ResourceRow, ServedVersion } from "../resources/index.ts";
 import { AUTOSCALING } from "./autoscaling.ts";
 import { CLUSTER, EVENT } from "./cluster.ts";
@@ -14,22 +15,35 @@ export { SCALE } from "./control.ts";
 export { humanDuration } from "./duration.ts";
 export type { Printer } from "./types.ts";
 
-/** By "group/Kind": all versions of a kind have the same columns. */
-const PRINTERS: Readonly<Record<string, Printer>> = {
-  "/Pod": POD,
-  "events.k8s.io/Event": EVENT,
+/** All versions of a kind have the same columns. */
+const PRINTERS = indexByKind<Printer | undefined>({
+  pods: POD,
+  groupEvents: EVENT,
   ...WORKLOADS,
   ...NETWORK,
   ...CLUSTER,
   ...CONTROL,
   ...AUTOSCALING,
-};
+  limitRanges: DEFAULT,
+  clusterRoles: DEFAULT,
+  roles: DEFAULT,
+  csiStorageCapacities: DEFAULT,
+  customResourceDefinitions: DEFAULT,
+  // These are never stored, so there is nothing to list.
+  bindings: undefined,
+  selfSubjectReviews: undefined,
+  tokenReviews: undefined,
+  localSubjectAccessReviews: undefined,
+  selfSubjectAccessReviews: undefined,
+  selfSubjectRulesReviews: undefined,
+  subjectAccessReviews: undefined,
+});
 
 /** undefined: the kind cannot be shown as a table. Kinds without columns of their own have a name and a date. */
 export function printerOf(row: ResourceRow, version: ServedVersion): Printer | undefined {
   if (version.columns !== undefined) return customPrinter(version.columns);
   if (row.stored === undefined && row.kind !== "ComponentStatus") return undefined;
-  const printer = PRINTERS[`${row.group}/${row.kind}`] ?? DEFAULT;
+  const printer = PRINTERS.get(`${row.group}/${row.kind}`) ?? DEFAULT;
   return version.conversion === undefined ? printer : asStored(printer, version.conversion);
 }
 

@@ -2,7 +2,7 @@ import type { JsonObject, KubeObject } from "../../../kube/meta/index.ts";
 import { groupResourceText } from "../../../kube/meta/index.ts";
 import { at, balancerAddresses, few, labels, list, NONE, selector, strings, text, UNSET } from "./cells.ts";
 import { AGE, NAME, named, nameOf, string, table, wide } from "./columns.ts";
-import type { Printer } from "./types.ts";
+import type { Printer, PrinterTable } from "./types.ts";
 
 function externalIp(o: KubeObject): string {
   const own = strings(at(o, "spec", "externalIPs"));
@@ -82,8 +82,8 @@ const sliceEndpoints = (o: KubeObject): string =>
 
 const isDefault = (o: KubeObject): boolean => o.metadata.annotations?.["ingressclass.kubernetes.io/is-default-class"] === "true";
 
-export const NETWORK: Readonly<Record<string, Printer>> = {
-  "/Service": table(
+export const NETWORK = {
+  services: table(
     NAME,
     string("Type", (o) => text(at(o, "spec", "type"))),
     string("Cluster-IP", (o) => text(strings(at(o, "spec", "clusterIPs"))[0], NONE)),
@@ -92,8 +92,8 @@ export const NETWORK: Readonly<Record<string, Printer>> = {
     AGE,
     wide("Selector", (o) => labels(at(o, "spec", "selector"))),
   ),
-  "/Endpoints": table(NAME, string("Endpoints", endpoints), AGE),
-  "networking.k8s.io/Ingress": table(
+  endpoints: table(NAME, string("Endpoints", endpoints), AGE),
+  ingresses: table(
     NAME,
     string("Class", (o) => text(at(o, "spec", "ingressClassName"), NONE)),
     string("Hosts", hosts),
@@ -101,31 +101,31 @@ export const NETWORK: Readonly<Record<string, Printer>> = {
     string("Ports", (o) => (list(at(o, "spec", "tls")).length > 0 ? "80, 443" : "80")),
     AGE,
   ),
-  "networking.k8s.io/IngressClass": table(
+  ingressClasses: table(
     named("Name", (o) => nameOf(o) + (isDefault(o) ? " (default)" : "")),
     string("Controller", (o) => text(at(o, "spec", "controller"))),
     string("Parameters", parameters),
     AGE,
   ),
-  "networking.k8s.io/NetworkPolicy": table(
+  networkPolicies: table(
     NAME,
     string("Pod-Selector", (o) => selector(at(o, "spec", "podSelector"))),
     AGE,
   ),
-  "networking.k8s.io/ServiceCIDR": table(
+  serviceCidrs: table(
     NAME,
     string("CIDRs", (o) => strings(at(o, "spec", "cidrs")).join(",")),
     AGE,
   ),
-  "networking.k8s.io/IPAddress": withHiddenAge(table(NAME, string("ParentRef", parentRef))),
-  "discovery.k8s.io/EndpointSlice": table(
+  ipAddresses: withHiddenAge(table(NAME, string("ParentRef", parentRef))),
+  endpointSlices: table(
     NAME,
     string("AddressType", (o) => text(o["addressType"] as string | undefined)),
     string("Ports", slicePorts),
     string("Endpoints", sliceEndpoints),
     AGE,
   ),
-};
+} satisfies PrinterTable;
 /** As in Kubernetes, rows of IP addresses have one more cell than there are columns. */
 function withHiddenAge(printer: Printer): Printer {
   return { ...printer, cells: (o, now) => [...printer.cells(o, now), AGE.cell(o, now)] };

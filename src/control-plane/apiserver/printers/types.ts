@@ -1,4 +1,5 @@
 import type { Json, KubeObject } from "../../../kube/meta/index.ts";
+import type { KindTable } from "../../../kube/schema/index.ts";
 
 /** metav1.TableColumnDefinition. */
 export interface Column {
@@ -20,3 +21,5 @@ export interface Printer {
   /** Rows are not in the order of names. */
   readonly order?: (a: KubeObject, b: KubeObject) => number;
 }
+
+export type PrinterTable = Partial<KindTable<Printer>>;

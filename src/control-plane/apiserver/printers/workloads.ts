@@ -3,7 +3,7 @@ import { parseApiVersion } from "../../../kube/meta/index.ts";
 import { at, count, int, labels, list, NONE, ofType, selector, selectorText, text, UNSET } from "./cells.ts";
 import { AGE, boolean, containers, imagesOf, integer, NAME, namesOf, string, table, wide } from "./columns.ts";
 import { ageOf, humanDuration } from "./duration.ts";
-import type { Printer } from "./types.ts";
+import type { Printer, PrinterTable } from "./types.ts";
 
 const TEMPLATE = ["spec", "template"] as const;
 const ready = (o: KubeObject): string => `${int(at(o, "status", "readyReplicas"))}/${int(at(o, "spec", "replicas"))}`;
@@ -53,16 +53,16 @@ function jobDuration(o: KubeObject, nowMs: number): string {
 const capital = (value: Json | undefined): string => (value === undefined || value === null ? UNSET : value === true ? "True" : "False");
 const JOB_TEMPLATE = ["spec", "jobTemplate", "spec", "template"] as const;
 
-export const WORKLOADS: Readonly<Record<string, Printer>> = {
-  "/PodTemplate": table(
+export const WORKLOADS = {
+  podTemplates: table(
     NAME,
     string("Containers", (o) => namesOf(o["template"] as JsonObject)),
     string("Images", (o) => imagesOf(o["template"] as JsonObject)),
     string("Pod Labels", (o) => labels(at(o, "template", "metadata", "labels"))),
   ),
-  "/ReplicationController": replicas(wide("Selector", (o) => labels(at(o, "spec", "selector")))),
-  "apps/ReplicaSet": replicas(specSelector),
-  "apps/DaemonSet": table(
+  replicationControllers: replicas(wide("Selector", (o) => labels(at(o, "spec", "selector")))),
+  replicaSets: replicas(specSelector),
+  daemonSets: table(
     NAME,
     integer("Desired", status("desiredNumberScheduled")),
     integer("Current", status("currentNumberScheduled")),
@@ -74,7 +74,7 @@ export const WORKLOADS: Readonly<Record<string, Printer>> = {
     ...containers(...TEMPLATE),
     specSelector,
   ),
-  "apps/Deployment": table(
+  deployments: table(
     NAME,
     string("Ready", ready),
     string("Up-to-date", status("updatedReplicas")),
@@ -83,14 +83,14 @@ export const WORKLOADS: Readonly<Record<string, Printer>> = {
     ...containers(...TEMPLATE),
     wide("Selector", (o) => selectorText(at(o, "spec", "selector")) ?? "<invalid>"),
   ),
-  "apps/StatefulSet": table(NAME, string("Ready", ready), AGE, ...containers(...TEMPLATE)),
-  "apps/ControllerRevision": table(
+  statefulSets: table(NAME, string("Ready", ready), AGE, ...containers(...TEMPLATE)),
+  controllerRevisions: table(
     NAME,
     string("Controller", controllerOf),
     string("Revision", (o) => int(o["revision"])),
     AGE,
   ),
-  "batch/Job": table(
+  jobs: table(
     NAME,
     string("Status", jobStatus),
     string("Completions", completions),
@@ -99,7 +99,7 @@ export const WORKLOADS: Readonly<Record<string, Printer>> = {
     ...containers(...TEMPLATE),
     specSelector,
   ),
-  "batch/CronJob": table(
+  cronJobs: table(
     NAME,
     string("Schedule", (o) => text(at(o, "spec", "schedule"))),
     string("Timezone", (o) => text(at(o, "spec", "timeZone"), NONE)),
@@ -113,4 +113,4 @@ export const WORKLOADS: Readonly<Record<string, Printer>> = {
     ...containers(...JOB_TEMPLATE),
     wide("Selector", (o) => selector(at(o, "spec", "jobTemplate", "spec", "selector"))),
   ),
-};
+} satisfies PrinterTable;

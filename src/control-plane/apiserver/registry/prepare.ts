@@ -1,4 +1,5 @@
-import { equalJson, type Json, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import { equalJson, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import { dropDisabledFields } from "../../../kube/schema/index.ts";
 import type { Identifiers } from "../../../lib/host/index.ts";
 import type { Strategy, WriteContext } from "../resources/index.ts";
 import type { SharedParts } from "./crowds.ts";
@@ -38,6 +39,7 @@ export function prepareNew(target: Target, object: KubeObject, writer: Writer, {
   meta.creationTimestamp = secondsText(writer.nowMs);
   setNamespace(target, meta);
   if (strategy.generation) meta.generation = 1;
+  dropDisabled(target, object, undefined);
   strategy.prepareForCreate?.(object, contextOf(target, writer, ids));
   getStorageCodec(target.row).complete(object);
   if (strategy.alike !== undefined) shared.share(object, strategy.alike);
@@ -52,10 +54,17 @@ export function prepareChanged(target: Target, object: KubeObject, old: KubeObje
   if (old.metadata.deletionTimestamp) takeFrom(meta, old.metadata, ["deletionTimestamp"]);
   meta.uid ||= old.metadata.uid ?? "";
   if (meta.deletionGracePeriodSeconds === undefined) takeFrom(meta, old.metadata, ["deletionGracePeriodSeconds"]);
+  dropDisabled(target, object, old);
   strategy.prepareForUpdate?.(object, old, contextOf(target, writer, ids));
   getStorageCodec(target.row).complete(object);
   bumpGeneration(target, object, old);
   meta.resourceVersion = old.metadata.resourceVersion ?? "";
+}
+
+/** This comes before the strategy, which must not take a field that is never stored for a change. */
+function dropDisabled({ row }: Target, object: KubeObject, old: KubeObject | undefined): void {
+  if (row.custom !== undefined || row.stored === undefined) return;
+  dropDisabledFields(row.stored.schema().root, object as JsonObject, old as JsonObject | undefined);
 }
 
 type Meta = KubeObject["metadata"];

@@ -8,7 +8,7 @@ import { serviceStrategy } from "./services.ts";
 import { persistentVolume, persistentVolumeClaim, persistentVolumeStatus } from "./storage-core.ts";
 import { connect, keep, scale, spec, status, withStatus } from "./strategies.ts";
 import type { ActionSubresource, ResourceRow, Strategy } from "./types.ts";
-import { podTemplate, workload } from "./workloads.ts";
+import { podTemplate } from "./workloads.ts";
 
 /** Kubernetes --event-ttl. */
 export const EVENT_TTL_SECONDS = 3_600;
@@ -160,7 +160,7 @@ export const CORE: readonly ResourceRow[] = [
     short: ["rc"],
     all: true,
     prefix: "controllers",
-    strategy: workload({ defaultPropagation: "orphan" }),
+    strategy: withStatus({ defaultPropagation: "orphan" }),
     subresources: [scale, status()],
     labels: { of: { "status.replicas": (o) => at(o, "status", "replicas") ?? 0 } },
   }),

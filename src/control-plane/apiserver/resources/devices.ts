@@ -4,28 +4,15 @@ import type { Strategy, WriteContext } from "./types.ts";
 
 // ---------------------------------------------------------------- slices
 
-const LISTS = ["bools", "ints", "strings", "versions"];
-const MAPPINGS = "nodeAllocatableResourceMappings";
-
-const devicesOf = (o: KubeObject | undefined): JsonObject[] => (o === undefined ? [] : objectsIn(spec(o), "devices"));
-const attributesOf = (o: KubeObject | undefined): JsonObject[] =>
-  devicesOf(o).flatMap((d) => (isObject(d["attributes"]) ? Object.values(d["attributes"]).filter(isObject) : []));
-
 export const resourceSlice: Strategy = {
   deleteAnswers: "object",
   generation: ofField("spec"),
-  prepareForCreate: (o, context) => prepareSlice(o, undefined, context),
-  prepareForUpdate: prepareSlice,
+  prepareForCreate: stampTaints,
+  prepareForUpdate: (o, _old, context) => stampTaints(o, context),
 };
-function prepareSlice(o: KubeObject, old: KubeObject | undefined, context: WriteContext): void {
-  for (const taint of devicesOf(o).flatMap((d) => objectsIn(d, "taints"))) taint["timeAdded"] ??= secondsText(context.nowMs);
-  dropUnserved(o, old);
-}
-/** Fields behind gates that are off: only slices that have some keep them. */
-function dropUnserved(o: KubeObject, old: KubeObject | undefined): void {
-  if (!devicesOf(old).some((d) => d[MAPPINGS] !== undefined)) for (const device of devicesOf(o)) delete device[MAPPINGS];
-  if (attributesOf(old).some((a) => LISTS.some((f) => a[f] !== undefined))) return;
-  for (const attribute of attributesOf(o)) for (const field of LISTS) delete attribute[field];
+function stampTaints(slice: KubeObject, context: WriteContext): void {
+  const taints = objectsIn(spec(slice), "devices").flatMap((device) => objectsIn(device, "taints"));
+  for (const taint of taints) taint["timeAdded"] ??= secondsText(context.nowMs);
 }
 
 // ---------------------------------------------------------------- claims

@@ -8,7 +8,7 @@ import { endpointSlice } from "./endpoint-slices.ts";
 import { at, builtin } from "./row.ts";
 import { ofField, scale, spec, status, withStatus } from "./strategies.ts";
 import type { ResourceRow, Strategy } from "./types.ts";
-import { cronJob, daemonSet, job, statefulSet, workload } from "./workloads.ts";
+import { daemonSet, job } from "./workloads.ts";
 
 const review = (of: Resource): ResourceRow => builtin(of, { prefix: "none", verbs: ["create"] });
 const conditional: Strategy = { conditionalUpdate: true };
@@ -21,18 +21,12 @@ const webhooks: Strategy = { conditionalUpdate: true, generation: ofField("webho
 const createOnUpdate: Strategy = { createOnUpdate: true };
 const extensions = { categories: ["api-extensions"] } as const;
 
-/** Its generation is counted from the first change on, not from creation; a field behind a gate that is off is dropped. */
+/** Its generation is counted from the first change on, not from creation. */
 const csiDriver: Strategy = {
-  prepareForCreate: (o) => dropUnserved(o, undefined),
   prepareForUpdate: (o, old) => {
-    dropUnserved(o, old);
     if (!equalJson(spec(o), spec(old))) o.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
 };
-function dropUnserved(o: KubeObject, old: KubeObject | undefined): void {
-  const name = "preventPodSchedulingIfMissing";
-  if (old === undefined || spec(old)[name] === undefined) delete spec(o)[name];
-}
 
 /** Every group but the core one, in discovery's order. */
 export const GROUPS: readonly ResourceRow[] = [
@@ -55,11 +49,11 @@ export const GROUPS: readonly ResourceRow[] = [
   builtin(RESOURCES.deployments, {
     short: ["deploy"],
     all: true,
-    strategy: workload({ generationOf: { of: (o) => [o["spec"] as never, (o.metadata.annotations ?? {}) as never] } }),
+    strategy: withStatus({ generationOf: { of: (o) => [o["spec"] as never, (o.metadata.annotations ?? {}) as never] } }),
     subresources: [scale, status({ reset: [["spec"], ["metadata", "labels"]], prepare: (o, old) => keepLabels(o, old) })],
   }),
-  builtin(RESOURCES.replicaSets, { short: ["rs"], all: true, strategy: workload(), subresources: [scale, status()] }),
-  builtin(RESOURCES.statefulSets, { short: ["sts"], all: true, strategy: statefulSet, subresources: [scale, status()] }),
+  builtin(RESOURCES.replicaSets, { short: ["rs"], all: true, strategy: withStatus(), subresources: [scale, status()] }),
+  builtin(RESOURCES.statefulSets, { short: ["sts"], all: true, strategy: withStatus(), subresources: [scale, status()] }),
 
   builtin(RESOURCES.groupEvents, {
     short: ["ev"],
@@ -86,7 +80,7 @@ export const GROUPS: readonly ResourceRow[] = [
     subresources: [status()],
   }),
 
-  builtin(RESOURCES.cronJobs, { short: ["cj"], all: true, strategy: cronJob, subresources: [status()] }),
+  builtin(RESOURCES.cronJobs, { short: ["cj"], all: true, strategy: withStatus(), subresources: [status()] }),
   builtin(RESOURCES.jobs, {
     all: true,
     strategy: job,
@@ -176,14 +170,7 @@ export const GROUPS: readonly ResourceRow[] = [
     short: ["pc"],
     strategy: { prepareForCreate: (o) => setGeneration(o) },
   }),
-  builtin(RESOURCES.leases, {
-    strategy: {
-      createOnUpdate: true,
-      conditionalUpdate: true,
-      prepareForCreate: (o) => dropElection(o),
-      prepareForUpdate: (o, old) => dropElection(o, old),
-    },
-  }),
+  builtin(RESOURCES.leases, { strategy: { createOnUpdate: true, conditionalUpdate: true } }),
   builtin(RESOURCES.runtimeClasses, { strategy: { createOnUpdate: true, conditionalUpdate: true } }),
   builtin(RESOURCES.endpointSlices, { strategy: endpointSlice }),
 
@@ -221,15 +208,4 @@ function keepLabels(o: KubeObject, old: KubeObject): void {
 }
 function setGeneration(o: KubeObject): void {
   o.metadata.generation = 1;
-}
-/** Coordinated leader election is not there: its fields are kept where they are stored already. */
-function dropElection(o: KubeObject, old?: KubeObject): void {
-  const { strategy, preferredHolder, ...rest } = spec(o);
-  const was = old ? spec(old) : {};
-  if (strategy === undefined && preferredHolder === undefined) return;
-  o["spec"] = {
-    ...rest,
-    ...(strategy !== undefined && was["strategy"] !== undefined ? { strategy } : {}),
-    ...(preferredHolder !== undefined && was["preferredHolder"] !== undefined ? { preferredHolder } : {}),
-  };
 }

@@ -5,49 +5,11 @@ import { objectsIn } from "./strategies.ts";
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 const containers = (spec: JsonObject): readonly JsonObject[] => LISTS.flatMap((l) => objectsIn(spec, l));
 
-/** Fields behind gates that are off: dropped unless the stored object has one of the kind already. */
-export function dropGatedFields(spec: JsonObject | undefined, old: JsonObject | undefined): void {
-  if (spec === undefined) return;
-  for (const gated of GATED) if (old === undefined || !gated.used(old)) gated.drop(spec);
-}
-interface Gated {
-  used(spec: JsonObject): boolean;
-  drop(spec: JsonObject): void;
-}
 const inner = (o: JsonObject, ...path: readonly string[]): JsonObject | undefined =>
   path.reduce<JsonObject | undefined>((here, name) => {
     const value = here?.[name];
     return isObject(value) ? value : undefined;
   }, o);
-const sourcesOf = (spec: JsonObject): readonly JsonObject[] =>
-  objectsIn(spec, "volumes").flatMap((v) => objectsIn(inner(v, "projected"), "sources"));
-const projection = (name: string): Gated => ({
-  used: (spec) => sourcesOf(spec).some((s) => s[name] !== undefined),
-  drop: (spec) => {
-    for (const source of sourcesOf(spec)) delete source[name];
-  },
-});
-const GATED: readonly Gated[] = [
-  projection("clusterTrustBundle"),
-  projection("podCertificate"),
-  {
-    used: (spec) => spec["schedulingGroup"] !== undefined,
-    drop: (spec) => {
-      delete spec["schedulingGroup"];
-    },
-  },
-  {
-    used: (spec) => containers(spec).some((c) => inner(c, "lifecycle")?.["stopSignal"] !== undefined),
-    drop: (spec) => {
-      for (const c of containers(spec)) {
-        const lifecycle = inner(c, "lifecycle");
-        if (lifecycle?.["stopSignal"] === undefined) continue;
-        delete lifecycle["stopSignal"];
-        if (Object.keys(lifecycle).length === 0) delete c["lifecycle"];
-      }
-    },
-  },
-];
 
 /** Resolves matchLabelKeys: adds the pod's own values for these keys to the selectors, which distinguishes pods of different revisions. */
 export function mergeLabelKeys(pod: KubeObject, spec: JsonObject): void {

@@ -1,6 +1,6 @@
 import { isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
 import { qosClass } from "../validation/index.ts";
-import { appArmorFromAnnotations, dropGatedFields, keepObservedGenerations, mergeLabelKeys } from "./pod-fields.ts";
+import { appArmorFromAnnotations, keepObservedGenerations, mergeLabelKeys } from "./pod-fields.ts";
 import { at } from "./row.ts";
 import { keep, keepMeta, META_OF_STATUS, objectsIn, part, spec, status } from "./strategies.ts";
 import type { DeleteOptions, Grace, Strategy } from "./types.ts";
@@ -39,7 +39,6 @@ export const podStrategy: Strategy = {
   prepareForCreate: (object, context) => {
     const pod = spec(object);
     object["status"] = { phase: "Pending", qosClass: qosClass(pod) };
-    dropGatedFields(pod, undefined);
     if (gates(object).length > 0)
       (object["status"] as JsonObject)["conditions"] = [{ ...GATED_CONDITION, lastTransitionTime: secondsText(context.nowMs) }];
     mergeLabelKeys(object, pod);
@@ -47,7 +46,6 @@ export const podStrategy: Strategy = {
   },
   prepareForUpdate: (object, old) => {
     keep(object, old, "status");
-    dropGatedFields(spec(object), spec(old));
   },
 };
 
@@ -80,7 +78,6 @@ function onlySpec(object: KubeObject, old: KubeObject, parts: JsonObject): void 
 export const podEphemeralContainers = part("ephemeralcontainers", {
   prepareForUpdate: (object, old) => {
     onlySpec(object, old, { ephemeralContainers: spec(object)["ephemeralContainers"] as Json });
-    dropGatedFields(spec(object), spec(old));
   },
 });
 

@@ -1,5 +1,4 @@
 import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
-import { dropGatedFields } from "./pod-fields.ts";
 import { ofField, spec, withStatus } from "./strategies.ts";
 import type { Strategy } from "./types.ts";
 
@@ -7,37 +6,7 @@ const inner = (o: JsonObject | undefined, ...path: readonly string[]): JsonObjec
   path.reduce<JsonObject | undefined>((here, name) => (isObject(here?.[name]) ? (here[name] as JsonObject) : undefined), o);
 const record = (o: KubeObject): JsonObject => o as unknown as JsonObject;
 
-/** Gated fields of the template at `path` are dropped; the rest is the given strategy's. */
-function templated(path: readonly string[], strategy: Strategy): Strategy {
-  const pod = (o: KubeObject): JsonObject | undefined => inner(record(o), ...path, "spec");
-  return {
-    ...strategy,
-    prepareForCreate: (object, context) => {
-      strategy.prepareForCreate?.(object, context);
-      dropGatedFields(pod(object), undefined);
-    },
-    prepareForUpdate: (object, old, context) => {
-      strategy.prepareForUpdate?.(object, old, context);
-      dropGatedFields(pod(object), pod(old));
-    },
-  };
-}
-const TEMPLATE = ["spec", "template"];
-export const workload = (more: Parameters<typeof withStatus>[0] = {}): Strategy => templated(TEMPLATE, withStatus(more));
-export const podTemplate: Strategy = templated(["template"], { generation: ofField("template"), deleteAnswers: "object" });
-export const cronJob: Strategy = templated(["spec", "jobTemplate", "spec", "template"], withStatus());
-
-// ---------------------------------------------------------------- stateful sets
-
-/** maxUnavailable is behind a gate that is off. */
-function dropMaxUnavailable(object: KubeObject, old: KubeObject | undefined): void {
-  const rolling = (o: KubeObject): JsonObject | undefined => inner(record(o), "spec", "updateStrategy", "rollingUpdate");
-  if (old === undefined || rolling(old)?.["maxUnavailable"] === undefined) delete rolling(object)?.["maxUnavailable"];
-}
-export const statefulSet = workload({
-  prepareForCreate: (object) => dropMaxUnavailable(object, undefined),
-  prepareForUpdate: (object, old) => dropMaxUnavailable(object, old),
-});
+export const podTemplate: Strategy = { generation: ofField("template"), deleteAnswers: "object" };
 
 // ---------------------------------------------------------------- daemon sets
 
@@ -50,7 +19,7 @@ const generationOf = (o: KubeObject): number => {
 function setGeneration(o: KubeObject, count: number): void {
   o.metadata.annotations = { ...o.metadata.annotations, [GENERATION]: String(count) };
 }
-export const daemonSet = workload({
+export const daemonSet = withStatus({
   prepareForCreate: (object) => setGeneration(object, Math.max(1, generationOf(object))),
   prepareForUpdate: (object, old) => {
     const changed = !equalJson((spec(object)["template"] ?? null) as Json, (spec(old)["template"] ?? null) as Json);
@@ -83,4 +52,4 @@ function generateSelector(object: KubeObject): void {
   const selector = inner(s, "selector") ?? {};
   s["selector"] = { ...selector, matchLabels: { [UID_LABEL]: uid, ...inner(selector, "matchLabels") } };
 }
-export const job = workload({ defaultPropagation: "orphan", prepareForCreate: generateSelector, canonicalize: labelsOfTemplate });
+export const job = withStatus({ defaultPropagation: "orphan", prepareForCreate: generateSelector, canonicalize: labelsOfTemplate });

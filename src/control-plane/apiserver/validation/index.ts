@@ -1,3 +1,4 @@
+import { indexByKind } from "../../../kube/schema/index.ts";
 import { ADMISSION } from "./admission/table.ts";
 import { APIREGISTRATION } from "./apiregistration/table.ts";
 import { AUTHORIZATION } from "./authorization/table.ts";
@@ -14,7 +15,7 @@ import { RBAC } from "./rbac/table.ts";
 import { RESOURCE } from "./resource/table.ts";
 import { SMALL } from "./small/table.ts";
 import { STORAGE } from "./storage/table.ts";
-import type { KindRules, RulesTable } from "./types.ts";
+import type { KindRules } from "./types.ts";
 import { WORKLOADS } from "./workloads/table.ts";
 
 export { dnsSubdomainErrors, pathSegmentErrors } from "../../../kube/meta/index.ts";
@@ -27,25 +28,31 @@ export { qosClass } from "./pods/qos.ts";
 export { annotationErrors, labelErrors } from "./shared/labels.ts";
 export type { KindRules } from "./types.ts";
 
-const TABLES: readonly RulesTable[] = [
-  ADMISSION,
-  APIREGISTRATION,
-  AUTHORIZATION,
-  AUTOSCALING,
-  CERTIFICATES,
-  CORE,
-  DISCOVERY,
-  EVENTS,
-  FLOWCONTROL,
-  NETWORKING,
-  PODS,
-  POLICY,
-  RBAC,
-  RESOURCE,
-  STORAGE,
-  SMALL,
-  WORKLOADS,
-];
-const ALL: ReadonlyMap<string, KindRules> = new Map(TABLES.flatMap((t) => Object.entries(t)));
+const ALL = indexByKind<KindRules | undefined>({
+  ...ADMISSION,
+  ...APIREGISTRATION,
+  ...AUTHORIZATION,
+  ...AUTOSCALING,
+  ...CERTIFICATES,
+  ...CORE,
+  ...DISCOVERY,
+  ...EVENTS,
+  ...FLOWCONTROL,
+  ...NETWORKING,
+  ...PODS,
+  ...POLICY,
+  ...RBAC,
+  ...RESOURCE,
+  ...SMALL,
+  ...STORAGE,
+  ...WORKLOADS,
+  // These are checked by the code that serves them, if at all.
+  customResourceDefinitions: undefined,
+  bindings: undefined,
+  componentStatuses: undefined,
+  selfSubjectReviews: undefined,
+  tokenReviews: undefined,
+  selfSubjectRulesReviews: undefined,
+});
 
 export const rulesOf = (group: string, kind: string): KindRules | undefined => ALL.get(`${group}/${kind}`);

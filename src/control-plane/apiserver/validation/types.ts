@@ -1,4 +1,5 @@
 import type { FieldError, KubeObject } from "../../../kube/meta/index.ts";
+import type { KindTable } from "../../../kube/schema/index.ts";
 
 /**
  * The rules of one kind beyond its metadata, which the registry checks first for all kinds alike (`meta.ts`). Objects are in the
@@ -21,5 +22,4 @@ export interface KindRules {
   warnings?(object: KubeObject, old: KubeObject | undefined): readonly string[];
   readonly partWarnings?: Readonly<Record<string, (object: KubeObject, old: KubeObject) => readonly string[]>>;
 }
-/** By "group/Kind" ("/Pod", "apps/Deployment"). A kind that is not here has no rules of its own. */
-export type RulesTable = Readonly<Record<string, KindRules>>;
+export type RulesTable = Partial<KindTable<KindRules>>;

@@ -1,4 +1,4 @@
-import type { Json } from "../../../../kube/meta/index.ts";
+import { type Json, KUBERNETES_RELEASE } from "../../../../kube/meta/index.ts";
 import { parseStrictYaml } from "../../../../kube/schema/index.ts";
 import { readConfiguration, Section } from "../../authentication/index.ts";
 import { type AdmissionSettings, PLUGIN_NAMES } from "../index.ts";
@@ -22,7 +22,7 @@ export interface Source {
 }
 
 /** Not in Kubernetes' default set either: its feature gate is off. */
-const MANIFESTS = "staticManifestsDir reads policies and webhooks from files, which Kubernetes 1.36 does behind a feature gate that is off";
+const MANIFESTS = `staticManifestsDir reads policies and webhooks from files, which Kubernetes ${KUBERNETES_RELEASE} does behind a feature gate that is off`;
 function manifestsOf(source: Source): Section {
   const section = new Section(source.value, ["apiVersion", "kind", "kubeConfigFile", "staticManifestsDir"], source.at);
   if (section.text("staticManifestsDir") !== "") section.refuseField("staticManifestsDir", `leave it out: ${MANIFESTS}`);

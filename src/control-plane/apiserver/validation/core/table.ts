@@ -8,15 +8,15 @@ import { CLAIM } from "./persistent-volume-claim.ts";
 import { QUOTA } from "./quota.ts";
 import { SERVICE } from "./service.ts";
 
-export const CORE: RulesTable = {
-  "/ConfigMap": CONFIG_MAP,
-  "/LimitRange": LIMIT_RANGE,
-  "/Namespace": NAMESPACE,
-  "/Node": NODE,
-  "/PersistentVolume": PERSISTENT_VOLUME,
-  "/PersistentVolumeClaim": CLAIM,
-  "/ResourceQuota": QUOTA,
-  "/Secret": SECRET,
-  "/Service": SERVICE,
-  "/ServiceAccount": SERVICE_ACCOUNT,
-};
+export const CORE = {
+  configMaps: CONFIG_MAP,
+  limitRanges: LIMIT_RANGE,
+  namespaces: NAMESPACE,
+  nodes: NODE,
+  persistentVolumes: PERSISTENT_VOLUME,
+  persistentVolumeClaims: CLAIM,
+  resourceQuotas: QUOTA,
+  secrets: SECRET,
+  services: SERVICE,
+  serviceAccounts: SERVICE_ACCOUNT,
+} satisfies RulesTable;

@@ -2,4 +2,4 @@ import type { RulesTable } from "../types.ts";
 import { ENDPOINT_SLICE } from "./endpoint-slice.ts";
 import { ENDPOINTS } from "./endpoints.ts";
 
-export const DISCOVERY: RulesTable = { "/Endpoints": ENDPOINTS, "discovery.k8s.io/EndpointSlice": ENDPOINT_SLICE };
+export const DISCOVERY = { endpoints: ENDPOINTS, endpointSlices: ENDPOINT_SLICE } satisfies RulesTable;

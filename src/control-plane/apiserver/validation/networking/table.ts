@@ -5,10 +5,10 @@ import { IP_ADDRESS } from "./ip-address.ts";
 import { NETWORK_POLICY } from "./network-policy.ts";
 import { SERVICE_CIDR } from "./service-cidr.ts";
 
-export const NETWORKING: RulesTable = {
-  "networking.k8s.io/IPAddress": IP_ADDRESS,
-  "networking.k8s.io/Ingress": INGRESS,
-  "networking.k8s.io/IngressClass": INGRESS_CLASS,
-  "networking.k8s.io/NetworkPolicy": NETWORK_POLICY,
-  "networking.k8s.io/ServiceCIDR": SERVICE_CIDR,
-};
+export const NETWORKING = {
+  ipAddresses: IP_ADDRESS,
+  ingresses: INGRESS,
+  ingressClasses: INGRESS_CLASS,
+  networkPolicies: NETWORK_POLICY,
+  serviceCidrs: SERVICE_CIDR,
+} satisfies RulesTable;

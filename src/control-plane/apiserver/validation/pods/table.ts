@@ -8,8 +8,8 @@ import { statusErrors } from "./status.ts";
 import { templateErrors, templateTolerance } from "./template.ts";
 import { podWarnings, templateWarnings } from "./warnings.ts";
 
-export const PODS: RulesTable = {
-  "/Pod": {
+export const PODS = {
+  pods: {
     create: oncePerSpec(createErrors),
     update: updateErrors,
     parts: { status: statusErrors, ephemeralcontainers: ephemeralErrors, resize: resizeErrors },
@@ -21,10 +21,10 @@ export const PODS: RulesTable = {
         ),
     },
   },
-  "/PodTemplate": {
+  podTemplates: {
     create: (o) => templateErrors(child(o, "template") ?? {}, "template"),
     update: (o, old) => templateErrors(child(o, "template") ?? {}, "template", templateTolerance(child(old, "template"))),
     warnings: (o, old) =>
       old !== undefined && o.metadata.generation === old.metadata.generation ? [] : templateWarnings(child(o, "template"), "template"),
   },
-};
+} satisfies RulesTable;

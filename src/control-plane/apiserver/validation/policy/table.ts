@@ -1,4 +1,4 @@
 import type { RulesTable } from "../types.ts";
 import { POD_DISRUPTION_BUDGET } from "./pod-disruption-budget.ts";
 
-export const POLICY: RulesTable = { "policy/PodDisruptionBudget": POD_DISRUPTION_BUDGET };
+export const POLICY = { podDisruptionBudgets: POD_DISRUPTION_BUDGET } satisfies RulesTable;

@@ -7,13 +7,13 @@ import { JOB } from "./job.ts";
 import { REPLICA_SET, REPLICATION_CONTROLLER } from "./replicas.ts";
 import { STATEFUL_SET } from "./stateful-set.ts";
 
-export const WORKLOADS: RulesTable = {
-  "/ReplicationController": REPLICATION_CONTROLLER,
-  "apps/ControllerRevision": CONTROLLER_REVISION,
-  "apps/DaemonSet": DAEMON_SET,
-  "apps/Deployment": DEPLOYMENT,
-  "apps/ReplicaSet": REPLICA_SET,
-  "apps/StatefulSet": STATEFUL_SET,
-  "batch/CronJob": CRON_JOB,
-  "batch/Job": JOB,
-};
+export const WORKLOADS = {
+  replicationControllers: REPLICATION_CONTROLLER,
+  controllerRevisions: CONTROLLER_REVISION,
+  daemonSets: DAEMON_SET,
+  deployments: DEPLOYMENT,
+  replicaSets: REPLICA_SET,
+  statefulSets: STATEFUL_SET,
+  cronJobs: CRON_JOB,
+  jobs: JOB,
+} satisfies RulesTable;
