@@ -999,6 +999,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // One node: its process, its traffic and names. Runs on machines without a master too.
   "node/process": {
     may: [
+      "lib/host/trust",
       "lib/host/lookup",
       "node/containers/held",
       "lib/host/cgroups",

@@ -1,4 +1,5 @@
-import { clientTrustOptions } from "../../lib/host/trust/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { clientTrustOptions, serverNameOptions } from "../../lib/host/trust/index.ts";
 import type { CredentialSource } from "./program-credentials.ts";
 import type { ApiServers } from "./servers.ts";
 import type { TransportRequest } from "./transport.ts";
@@ -30,7 +31,7 @@ export const tlsOf = (options: HttpsOptions) => ({
   ...clientTrustOptions(options),
   ...(options.cert === undefined ? {} : { cert: options.cert }),
   ...(options.key === undefined ? {} : { key: options.key }),
-  ...(options.tlsServerName === undefined ? {} : { servername: options.tlsServerName }),
+  ...serverNameOptions(options.tlsServerName || parseHostAndPort(new URL(options.server)).host),
   rejectUnauthorized: options.insecureSkipTlsVerify !== true,
 });
 

@@ -1,1 +1,2 @@
 export { clientTrustOptions, machineTrust } from "./machine-trust.ts";
+export { serverNameOptions } from "./server-name.ts";

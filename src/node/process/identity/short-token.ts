@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { replaceFile } from "../../../cluster/directory/index.ts";
 import { parseHostAndPort } from "../../../lib/base/index.ts";
+import { serverNameOptions } from "../../../lib/host/trust/index.ts";
 import { presentedChain, publicKeyHash, verifyChain } from "../../../lib/pki/index.ts";
 import { kubeconfigText } from "./token.ts";
 
@@ -42,7 +43,8 @@ export async function ensureBootstrapKubeconfig(at: {
 /** What a server shows, itself first. */
 function certificatesOf(url: URL): Promise<readonly X509Certificate[]> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...parseHostAndPort(url), rejectUnauthorized: false });
+    const { host, port } = parseHostAndPort(url);
+    const socket = connect({ host, port, ...serverNameOptions(host), rejectUnauthorized: false });
     socket.setTimeout(CONNECT_MS_MAX, () => socket.destroy(new Error(`${url.host} does not answer`)));
     socket.once("error", reject);
     socket.once("secureConnect", () => {

@@ -1,0 +1,33 @@
+import { once } from "node:events";
+import { createSecureServer } from "node:http2";
+import { createServer } from "node:https";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { httpsTransport } from "../../../src/kube/client/index.ts";
+import { issue, makeCa } from "../../../src/lib/pki/index.ts";
+
+const ca = makeCa({ commonName: "test-ca", days: 2 });
+const { certPem: cert, keyPem: key } = issue(ca, { commonName: "server", dnsNames: ["localhost", "api.test"], ips: ["192.0.2.1"] });
+
+describe.each([
+  ["HTTP/2", createSecureServer],
+  ["HTTP/1.1", createServer],
+])("the server name over %s", (_, create) => {
+  async function sendName(host: string, tlsServerName?: string) {
+    const server = create({ cert, key }, (request, response) => response.end(request.socket.servername || "none"));
+    await once(server.listen(0, host), "listening");
+    const transport = httpsTransport({ server: `https://${host}:${server.address().port}`, ca: ca.certPem, tlsServerName });
+    onTestFinished(() => {
+      transport.close();
+      server.close();
+    });
+    const response = await transport.request({ method: "GET", path: "/", headers: {}, body: undefined, signal: undefined, stream: false });
+    return Buffer.from(await response.bytes()).toString();
+  }
+
+  test("is the host's name", async () => expect(await sendName("localhost")).toBe("localhost"));
+  test("is tls-server-name if there is one", async () => expect(await sendName("127.0.0.1", "api.test")).toBe("api.test"));
+  test("is not sent if it is an address", async () => expect(await sendName("127.0.0.1", "192.0.2.1")).toBe("none"));
+  test.each([undefined, "192.0.2.2", "other.test"])("must be in the certificate: %s", (name) =>
+    expect(sendName("127.0.0.1", name)).rejects.toThrow("does not match certificate"),
+  );
+});
