@@ -20,11 +20,15 @@ export interface Entry {
   readonly lease: bigint | undefined;
 }
 
-export type Change =
+export type Change = {
+  /** No further change of this revision follows. Only then is a copy consistent, and `revision` safe to resume after. */
+  readonly endsRevision: boolean;
+} & (
   | ({ readonly type: "put" } & Entry)
   | { readonly type: "delete"; readonly key: string; readonly keyBytes: Uint8Array; readonly revision: number }
   /** A reset lists all watched keys at `revision`. They replace the reader's previous state. */
-  | { readonly type: "reset"; readonly entries: readonly Entry[]; readonly revision: number };
+  | { readonly type: "reset"; readonly entries: readonly Entry[]; readonly revision: number }
+);
 
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;

@@ -16,11 +16,14 @@ export type Batches = AsyncGenerator<readonly Change[], void>;
 
 const CALL_WITHOUT_TIMEOUT = { description: "watch", timeoutMs: Number.POSITIVE_INFINITY } as const;
 
-const toChange = ({ type, kv }: WatchEvent): Change =>
-  type === "put" ? { type, ...toEntry(kv) } : { type, key: toText(kv.key), keyBytes: Buffer.from(kv.key), revision: kv.modRevision };
+function toChange({ type, kv }: WatchEvent, index: number, batch: readonly WatchEvent[]): Change {
+  const endsRevision = batch[index + 1]?.kv.modRevision !== kv.modRevision;
+  if (type === "put") return { type, endsRevision, ...toEntry(kv) };
+  return { type, endsRevision, key: toText(kv.key), keyBytes: Buffer.from(kv.key), revision: kv.modRevision };
+}
 
 async function readStateAsReset(session: Session, range: KeyRange, signal: AbortSignal): Promise<Change> {
-  return { type: "reset", ...(await readRange(session, range, { ...CALL_WITHOUT_TIMEOUT, signal })) };
+  return { type: "reset", endsRevision: true, ...(await readRange(session, range, { ...CALL_WITHOUT_TIMEOUT, signal })) };
 }
 
 /** Converts a watch's cancel reason to an error. The server may put a prefix before etcd's message. */

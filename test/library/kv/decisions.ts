@@ -70,6 +70,14 @@ export const DECISIONS: Readonly<Record<string, Row>> = {
     await kv.delete(n);
     expect(await take(watch, 2)).toEqual(["put 1", "delete"]);
   },
+  "watch: only the last change of a revision ends it": async (kv, n) => {
+    await using watch = kv.watch(`${n}/`, { prefix: true, initial: true });
+    for (const name of "abc") await kv.put(`${n}/${name}`, "1");
+    await kv.delete(`${n}/`, { prefix: true });
+    const ends = [];
+    for await (const change of watch) if (ends.push(change.endsRevision) === 7) break;
+    expect(ends).toEqual([true, true, true, true, false, false, true]);
+  },
   "watch: initial is a reset, followed by what comes after it": async (kv, n) => {
     await kv.put(`${n}/a`, "a");
     await using watch = kv.watch(`${n}/`, { prefix: true, initial: true });
