@@ -1,21 +1,28 @@
 import { once } from "node:events";
 import { createSecureServer } from "node:http2";
 import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import type { TLSSocket } from "node:tls";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { httpsTransport } from "../../../src/kube/client/index.ts";
 import { issue, makeCa } from "../../../src/lib/pki/index.ts";
 
 const ca = makeCa({ commonName: "test-ca", days: 2 });
 const { certPem: cert, keyPem: key } = issue(ca, { commonName: "server", dnsNames: ["localhost", "api.test"], ips: ["192.0.2.1"] });
+const nameOf = (socket: object): string => (socket as TLSSocket).servername || "none";
 
 describe.each([
-  ["HTTP/2", createSecureServer],
-  ["HTTP/1.1", createServer],
+  ["HTTP/2", () => createSecureServer({ cert, key }, (request, response) => response.end(nameOf(request.socket)))],
+  ["HTTP/1.1", () => createServer({ cert, key }, (request, response) => response.end(nameOf(request.socket)))],
 ])("the server name over %s", (_, create) => {
   async function sendName(host: string, tlsServerName?: string) {
-    const server = create({ cert, key }, (request, response) => response.end(request.socket.servername || "none"));
+    const server = create();
     await once(server.listen(0, host), "listening");
-    const transport = httpsTransport({ server: `https://${host}:${server.address().port}`, ca: ca.certPem, tlsServerName });
+    const transport = httpsTransport({
+      server: `https://${host}:${(server.address() as AddressInfo).port}`,
+      ca: ca.certPem,
+      ...(tlsServerName && { tlsServerName }),
+    });
     onTestFinished(() => {
       transport.close();
       server.close();

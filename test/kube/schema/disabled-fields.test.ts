@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import { RESOURCES } from "../../../src/kube/api/index.ts";
-import { isGateOn } from "../../../src/kube/meta/index.ts";
+import { isGateOn, type JsonObject } from "../../../src/kube/meta/index.ts";
 import { dropDisabledFields, kindSchema, listDisabledFields } from "../../../src/kube/schema/index.ts";
+import { assertDefined } from "../../../src/lib/base/index.ts";
 
-const rootOf = (name) => kindSchema(RESOURCES[name]).root;
-const inPodSpec = (path) =>
+const rootOf = (name: string) => assertDefined(kindSchema(RESOURCES[name as keyof typeof RESOURCES]), name).root;
+const inPodSpec = (path: string) =>
   [
     ...["containers", "initContainers", "ephemeralContainers"].map((list) => `${list}.*.lifecycle.stopSignal`),
     "schedulingGroup",
@@ -14,7 +15,7 @@ const inPodSpec = (path) =>
 const IN_TEMPLATE = inPodSpec("spec.template.spec");
 
 /** These are the fields that the strategies of Kubernetes drop while all gates have their defaults. */
-const DROPPED = {
+const DROPPED: Record<string, readonly string[]> = {
   pods: [
     ...inPodSpec("spec"),
     "status.nodeAllocatableResourceClaimStatuses",
@@ -49,12 +50,12 @@ test("a gate has the default of the served release", () => {
 });
 
 const preStop = { sleep: { seconds: 1 } };
-const lifecycles = (...values) => ({ containers: values.map((lifecycle) => (lifecycle ? { lifecycle } : {})) });
-const attributes = (values) => ({ devices: [{ attributes: values }] });
+const lifecycles = (...values: (JsonObject | null)[]) => ({ containers: values.map((lifecycle) => (lifecycle ? { lifecycle } : {})) });
+const attributes = (values: JsonObject) => ({ devices: [{ attributes: values }] });
 const SIGNAL = { stopSignal: "SIGINT" };
 const ELECTION = { strategy: "OldestEmulationVersion", preferredHolder: "a" };
 
-test.each([
+test.each<[string, string, JsonObject, JsonObject | undefined, JsonObject]>([
   ["an emptied lifecycle goes", "pods", lifecycles(SIGNAL, { ...SIGNAL, preStop }, {}), undefined, lifecycles(null, { preStop }, {})],
   ["a feature in use stays everywhere", "pods", lifecycles(SIGNAL), { initContainers: [{ lifecycle: SIGNAL }] }, lifecycles(SIGNAL)],
   ["another feature in use does not help", "pods", lifecycles(SIGNAL), { schedulingGroup: {} }, lifecycles(null)],

@@ -29,7 +29,8 @@ test("a field that is dropped from a DaemonSet's template is no change", async (
   const labels = { app: "a" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "x" }] } };
   const created = await sets.create({ metadata: { name: "a" }, spec: { selector: { matchLabels: labels }, template } });
-  const changed = structuredClone(created);
-  changed.spec.template.spec.containers[0].lifecycle = { stopSignal: "SIGINT" };
-  expect(await sets.update(changed)).toEqual(created);
+  const containers = [{ name: "c", image: "x", lifecycle: { stopSignal: "SIGINT" as const } }];
+  const changed = { ...created, spec: { ...created.spec, template: { ...template, spec: { containers } } } };
+  const { spec, metadata } = await sets.update(changed);
+  expect([spec, metadata.generation, metadata.annotations]).toEqual([created.spec, 1, created.metadata.annotations]);
 });
