@@ -1,9 +1,9 @@
 import type { X509Certificate } from "node:crypto";
-import net, { isIP } from "node:net";
+import net from "node:net";
 import type { Duplex } from "node:stream";
 import tls, { type ConnectionOptions } from "node:tls";
 import { lookup } from "../host/lookup/index.ts";
-import { clientTrustOptions } from "../host/trust/index.ts";
+import { clientTrustOptions, toServerName } from "../host/trust/index.ts";
 import { connectThrough } from "../wire/socket/index.ts";
 import { distrust } from "./server-trust.ts";
 
@@ -58,8 +58,8 @@ export async function connect(
 
 async function secured(socket: Duplex, { host }: Target, { refuses, ...options }: ClientTls, signal: AbortSignal): Promise<Duplex> {
   const name = options.servername || host;
-  // An IP address is not a valid TLS server name, and Node.js 26 throws for one. The certificate is still checked against the address.
-  const servername = isIP(name) === 0 ? (options.servername ?? host) : "";
+  // If no name is sent, the certificate is still checked against the address.
+  const servername = toServerName(options.servername ?? host);
   const { ca, rejectUnauthorized = true } = options;
   const isJudgedHere = ca !== undefined && rejectUnauthorized;
   const judged = isJudgedHere ? { rejectUnauthorized: false } : {};

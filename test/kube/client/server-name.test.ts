@@ -33,6 +33,7 @@ describe.each([
 
   test("is the host's name", async () => expect(await sendName("localhost")).toBe("localhost"));
   test("is tls-server-name if there is one", async () => expect(await sendName("127.0.0.1", "api.test")).toBe("api.test"));
+  test("has no trailing dot", async () => expect(await sendName("127.0.0.1", "api.test.")).toBe("api.test"));
   test("is not sent if it is an address", async () => expect(await sendName("127.0.0.1", "192.0.2.1")).toBe("none"));
   test.each([undefined, "192.0.2.2", "other.test"])("must be in the certificate: %s", (name) =>
     expect(sendName("127.0.0.1", name)).rejects.toThrow("does not match certificate"),

@@ -1,2 +1,2 @@
 export { clientTrustOptions, machineTrust } from "./machine-trust.ts";
-export { serverNameOptions } from "./server-name.ts";
+export { serverNameOptions, toServerName } from "./server-name.ts";

@@ -1,11 +1,12 @@
 import { isIP } from "node:net";
 import { type ConnectionOptions, checkServerIdentity } from "node:tls";
 
-/**
- * Returns the options with which a client asks for a server by name and checks its certificate, as Go does. `tls.connect` sends no name by
- * default, and it throws for an IP address, which is only checked.
- */
+/** Returns the name to send in TLS, or "" for none. Node.js throws for an IP address, and Go's servers refuse a trailing dot. */
+export const toServerName = (host: string): string => (isIP(host) === 0 ? host.replace(/\.$/, "") : "");
+
+/** Returns the options with which a client asks for a server by name and checks its certificate. `tls.connect` sends no name by default. */
 export function serverNameOptions(name: string): Pick<ConnectionOptions, "servername" | "checkServerIdentity"> {
-  if (isIP(name) === 0) return { servername: name };
-  return { servername: "", checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate) };
+  const servername = toServerName(name);
+  if (servername !== "") return { servername };
+  return { servername, checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate) };
 }

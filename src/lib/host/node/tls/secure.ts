@@ -1,10 +1,10 @@
 import { constants } from "node:crypto";
-import { isIP, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { connect, createSecureContext, createServer, type SecureContext, type TLSSocket } from "node:tls";
 import { trustWholeBundle } from "../../../base/index.ts";
 import { addressOf, type Endpoint, type Log } from "../../index.ts";
 import { lookup } from "../../lookup/index.ts";
-import { clientTrustOptions } from "../../trust/index.ts";
+import { clientTrustOptions, toServerName } from "../../trust/index.ts";
 import type { Credentials, Loaded } from "./credentials.ts";
 import { HANDSHAKE_TIMEOUT_MS, REFUSALS_LOGGED_MAX, REFUSALS_PERIOD_MS } from "./limits.ts";
 import { commonNameOf, refuseCertificate, refuseStranger } from "./verify.ts";
@@ -144,8 +144,8 @@ export function connectSecurely(endpoint: Endpoint, options: Pick<SecureOptions,
     secureOptions: SECURE_OPTIONS,
     ALPNProtocols: [...options.protocols],
     rejectUnauthorized: files.selfSigned !== true,
-    // SNI: a server with several certificates uses it to choose one. IP addresses are not allowed there.
-    ...(isIP(host) === 0 ? { servername: host } : {}),
+    // SNI: a server with several certificates uses it to choose one.
+    servername: toServerName(host),
   });
   socket.setNoDelay(true);
   socket.setTimeout(HANDSHAKE_TIMEOUT_MS, () => socket.destroy(new Error("TLS handshake timeout")));
