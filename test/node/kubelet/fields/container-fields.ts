@@ -1,4 +1,17 @@
-import { container, elsewhere, ignored, mount, type Outcomes, pod, pulled, refused, refusedMount, tested, volume } from "./outcomes.ts";
+import {
+  container,
+  DROPPED,
+  elsewhere,
+  ignored,
+  mount,
+  type Outcomes,
+  pod,
+  pulled,
+  refused,
+  refusedMount,
+  tested,
+  volume,
+} from "./outcomes.ts";
 
 const API = "src/control-plane/apiserver";
 const PROBES = "test/node/kubelet/probes.test.ts";
@@ -164,7 +177,7 @@ export const CONTAINER_FIELDS: Readonly<Record<string, Outcomes>> = {
   Lifecycle: {
     postStart: container({ lifecycle: { postStart: { exec: { command: ["begin"] } } } }),
     preStop: container({ lifecycle: { preStop: { exec: { command: ["end"] } } } }),
-    stopSignal: elsewhere(API),
+    stopSignal: DROPPED,
   },
   LifecycleHandler: {
     exec: container({ lifecycle: { preStop: { exec: { command: ["end"] } } } }),

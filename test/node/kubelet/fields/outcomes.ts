@@ -15,6 +15,8 @@ export type Outcome =
 export type Outcomes = Readonly<Record<string, Outcome>>;
 
 export const elsewhere = (by: string): Outcome => ({ kind: "elsewhere", by });
+/** The API drops the field, because its feature gate is off. */
+export const DROPPED = elsewhere("test/kube/schema/disabled-fields.test.ts");
 export const tested = (by: string): Outcome => ({ kind: "tested", by });
 export const ignored = (why: string): Outcome => ({ kind: "as Kubernetes", why });
 export const refused = (spec: object, why: string): Outcome => ({ kind: "refused", spec, why });

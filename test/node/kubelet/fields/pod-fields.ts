@@ -1,4 +1,4 @@
-import { container, elsewhere, ignored, type Outcomes, pod, pulled, refused, tested, volume } from "./outcomes.ts";
+import { container, DROPPED, elsewhere, ignored, type Outcomes, pod, pulled, refused, tested, volume } from "./outcomes.ts";
 
 const SCHEDULER = "src/control-plane/scheduler";
 const API = "src/control-plane/apiserver";
@@ -49,7 +49,7 @@ export const POD_FIELDS: Readonly<Record<string, Outcomes>> = {
     resourceClaims: refused(claims, "missing"),
     resources: pod({ resources: { limits: { memory: "64Mi" } } }),
     hostnameOverride: pod({ hostnameOverride: "other.example" }),
-    schedulingGroup: elsewhere(API),
+    schedulingGroup: DROPPED,
   },
   PodSecurityContext: {
     seLinuxOptions: pod({ securityContext: { seLinuxOptions: { level: "s0:c1" } } }),

@@ -1,4 +1,4 @@
-import { elsewhere, noDriver, type Outcomes, tested, translated, volume } from "./outcomes.ts";
+import { DROPPED, elsewhere, noDriver, type Outcomes, tested, translated, volume } from "./outcomes.ts";
 
 const API = "src/control-plane/apiserver";
 const CSI = "test/node/csi/volumes.test.ts";
@@ -95,8 +95,8 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
     downwardAPI: volume(projected({ downwardAPI: { items: [{ path: "p", fieldRef: { fieldPath: "metadata.name" } }] } })),
     configMap: volume(projected({ configMap: { name: "conf" } })),
     serviceAccountToken: volume(projected({ serviceAccountToken: { path: "token" } })),
-    clusterTrustBundle: elsewhere(API),
-    podCertificate: elsewhere(API),
+    clusterTrustBundle: DROPPED,
+    podCertificate: DROPPED,
   },
   SecretProjection: {
     name: volume(projected({ secret: { name: "hidden" } })),
@@ -145,7 +145,7 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
     seLinuxMount: { kind: "as Kubernetes", why: "volumes have labels only on a machine with SELinux" },
     nodeAllocatableUpdatePeriodSeconds: tested("test/node/csi/room.test.ts"),
     serviceAccountTokenInSecrets: tested(CSI),
-    preventPodSchedulingIfMissing: elsewhere(API),
+    preventPodSchedulingIfMissing: DROPPED,
   },
   TokenRequest: { audience: tested(CSI), expirationSeconds: tested(CSI) },
 };
