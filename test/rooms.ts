@@ -1424,6 +1424,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "compat/kube-apiserver": {
     may: [
+      "kube/meta",
       "cluster/limits",
       "cluster/directory",
       "compat/apiserver-flags",

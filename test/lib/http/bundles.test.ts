@@ -109,7 +109,9 @@ const CLIENTS: Readonly<Record<string, (port: number, ca: string) => Promise<boo
     ),
   "the API's client": (port, ca) =>
     new Promise((resolve) => {
-      const socket = connect({ host: HOST, port, ...tlsOf({ server: "", ca }) }, () => resolve(socket.destroy().destroyed));
+      const socket = connect({ host: HOST, port, ...tlsOf({ server: `https://${HOST}:${port}`, ca }) }, () =>
+        resolve(socket.destroy().destroyed),
+      );
       socket.on("error", () => resolve(false));
     }),
   "the store's client": (port, ca) =>
