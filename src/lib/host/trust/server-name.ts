@@ -1,10 +1,10 @@
 import { isIP } from "node:net";
 import { type ConnectionOptions, checkServerIdentity } from "node:tls";
 
-/** Returns the name to send in TLS, or "" for none. Node.js throws for an IP address, and Go's servers refuse a trailing dot. */
+/** Returns the name to send as SNI, or "" for none. Node.js throws for an IP address, and Go's servers refuse a trailing dot. */
 export const toServerName = (host: string): string => (isIP(host) === 0 ? host.replace(/\.$/, "") : "");
 
-/** Returns the options with which a client asks for a server by name and checks its certificate. `tls.connect` sends no name by default. */
+/** Returns the TLS options that send `name` as SNI and verify the certificate against it. `tls.connect` sends no SNI by default. */
 export function serverNameOptions(name: string): Pick<ConnectionOptions, "servername" | "checkServerIdentity"> {
   const servername = toServerName(name);
   if (servername !== "") return { servername };
