@@ -1,15 +1,12 @@
 #!/usr/bin/env node
 // Writes src/control-plane/apiserver/bootstrap/objects.ts from the objects that a fresh Kubernetes apiserver makes by itself.
+// Roles are not among them, because `npm run kubernetes` reads those from the source.
 //   node scripts/generate-bootstrap.ts OBJECTS.json [--check]
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 
 const OUT = resolve(import.meta.dirname, "../src/control-plane/apiserver/bootstrap/objects.ts");
 const KINDS = {
-  clusterroles: "ClusterRole",
-  clusterrolebindings: "ClusterRoleBinding",
-  roles: "Role",
-  rolebindings: "RoleBinding",
   priorityclasses: "PriorityClass",
   flowschemas: "FlowSchema",
   prioritylevelconfigurations: "PriorityLevelConfiguration",
@@ -32,7 +29,6 @@ interface Listed {
   readonly kind?: string;
   readonly metadata: object;
   readonly status?: unknown;
-  rules?: readonly { readonly resources?: readonly string[] }[];
 }
 
 /** One list, as kubectl writes it, or a list for each resource. */
@@ -51,8 +47,6 @@ function objectsOf([resource, kind]: readonly [string, string]): readonly Listed
 const KEPT = ["name", "namespace", "labels", "annotations"];
 /** Without what every server decides for itself. */
 function bare({ status: _, ...object }: Listed): object {
-  // Only OpenShift's build grants this.
-  if (object.rules) object.rules = object.rules.filter((rule) => String(rule.resources) !== "endpointslices/restricted");
   return { ...object, metadata: Object.fromEntries(Object.entries(object.metadata).filter(([name]) => KEPT.includes(name))) };
 }
 const quoted = (text: string): string => `'${text.replace(/[\\']/g, "\\$&")}'`;

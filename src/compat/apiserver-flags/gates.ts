@@ -1,7 +1,7 @@
 // Decides how `trimast kube-apiserver` treats `--feature-gates`. Trimast behaves like Kubernetes with the default
 // gates, and cannot change them: enabling a gate that is off only logs a warning (except for `SECURITY_GATES`), and
 // disabling a gate that is on is an error.
-import { isGateOn, KUBERNETES_RELEASE } from "../../kube/meta/index.ts";
+import { isFeatureGate, KUBERNETES_RELEASE, LATEST_RELEASE } from "../../kube/meta/index.ts";
 
 /** The outcome of one entry of `--feature-gates`, or of `--runtime-config`, which enables and disables API versions. */
 export type ToggleResult =
@@ -31,8 +31,8 @@ const GATE_GROUPS: ReadonlyMap<string, string> = new Map([
 export function evaluateGate(gate: string, isOn: boolean | undefined): ToggleResult {
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
   const reject = (why: string): ToggleResult => ({ kind: "rejected", why });
-  const isOnByDefault = GATE_GROUPS.has(name) ? false : isGateOn(name);
-  if (isOnByDefault === undefined) return reject(`unrecognized feature gate: ${name}`);
+  const isOnByDefault = isFeatureGate(name) && LATEST_RELEASE.isOn(name);
+  if (!isFeatureGate(name) && !GATE_GROUPS.has(name)) return reject(`unrecognized feature gate: ${name}`);
   if (isOn === undefined) return reject(`write ${name}=true or ${name}=false`);
 
   // An attempt to disable a gate cannot be ignored, because it may be meant to restrict access.

@@ -1,4 +1,5 @@
 import type { Injector } from "../../faults/injector/index.ts";
+import { type KubernetesRelease, LATEST_RELEASE } from "../../kube/meta/index.ts";
 import type { Family } from "../../lib/base/index.ts";
 import { type Clock, type Identifiers, type Log, pause, resolvesWithin } from "../../lib/host/index.ts";
 import { type Dial, HttpClient } from "../../lib/http/index.ts";
@@ -44,7 +45,7 @@ import { pathHandlers } from "./path-handlers.ts";
 import { claimRights, escalationCheck, RbacAuthorizer } from "./rbac/index.ts";
 import { cachedReader, quotaCharger, Registry, randomSuffix, SYSTEM_IDENTIFIERS, unknownVersion } from "./registry/index.ts";
 import { withPasswords } from "./registry-clients.ts";
-import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.ts";
+import { builtinRows, listBuiltinRows, type ResourceRow, ResourceTable } from "./resources/index.ts";
 import { ApiServer, type PathHandler } from "./server.ts";
 import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.ts";
 import { StartGate } from "./start-gate.ts";
@@ -79,6 +80,8 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
    * `advertise`.
    */
   readonly published?: { readonly address: string; readonly jwksUri?: string | undefined };
+  /** The default is the latest release. */
+  readonly release?: KubernetesRelease | undefined;
   /** The embedded member, a remote quorum, or a real etcd. */
   readonly etcd: StoreCalls;
   readonly clock: Clock;
@@ -355,10 +358,11 @@ function whatIsAway(error: unknown): readonly [what: string, why: string] {
 }
 
 /** Built-in kinds, with another lifetime for those that go by themselves. */
-function rowsWith(eventTtlMs: number | undefined): readonly ResourceRow[] {
-  if (eventTtlMs === undefined) return builtinRows;
+function rowsWith({ eventTtlMs, release = LATEST_RELEASE }: ApiServerOptions): readonly ResourceRow[] {
+  const rows = listBuiltinRows(release);
+  if (eventTtlMs === undefined) return rows;
   const ttlSeconds = Math.ceil(eventTtlMs / 1_000);
-  return builtinRows.map((row) => (row.stored?.ttlSeconds === undefined ? row : { ...row, stored: { ...row.stored, ttlSeconds } }));
+  return rows.map((row) => (row.stored?.ttlSeconds === undefined ? row : { ...row, stored: { ...row.stored, ttlSeconds } }));
 }
 
 /** Events: there may be a hundred thousand, of which a few are read. */
@@ -372,7 +376,7 @@ function storageOf(options: ApiServerOptions, life: Life) {
   const { store, encryption } = storeOf(options, life);
   const cacher = new Cacher(store, clock, log, { unknown: unknownVersion, late: LATE, packed: shortLived });
   const compactor = new Compactor(store, clock, log, options.historyMs);
-  const table = new ResourceTable(rowsWith(options.eventTtlMs));
+  const table = new ResourceTable(rowsWith(options));
   table.set(definitionRow(table.row(CRD_RESOURCE.group, CRD_RESOURCE.resource) as ResourceRow));
   const resources = () => table.rows.flatMap(({ group, resource, stored }) => (stored ? [{ group, resource, prefix: stored.prefix }] : []));
   const checker = new ConsistencyChecker({ cacher, store, clock, log, resources });

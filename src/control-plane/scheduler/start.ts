@@ -1,4 +1,5 @@
 import { type ElectionOptions, InformerFactory, LeaseElection, type RestClient, SeriesEventRecorder } from "../../kube/client/index.ts";
+import type { KubernetesRelease } from "../../kube/meta/index.ts";
 import type { Family, Random } from "../../lib/base/index.ts";
 import type { Clock, Log } from "../../lib/host/index.ts";
 import { DEFAULT_PROFILES, DEFAULT_SCHEDULER, type Profiles } from "./config.ts";
@@ -17,6 +18,8 @@ export interface SchedulerStart {
   /** @internal An apiserver in this process provides it. With it, a new leader waits until its caches are current. */
   readonly sendBookmarks?: () => Promise<number | undefined>;
   readonly profiles?: Profiles;
+  /** @internal The cluster serves this release. The default is the latest one. */
+  readonly release?: KubernetesRelease | undefined;
   readonly election?: Pick<ElectionOptions, "leaseMs" | "renewDeadlineMs" | "retryPeriodMs" | "isGone">;
 }
 export interface RunningScheduler {

@@ -8,7 +8,6 @@ export * from "./devices.ts";
 export * from "./endpoints.ts";
 export * from "./field-error.ts";
 export * from "./field-selector.ts";
-export * from "./gates.ts";
 export * from "./hollow.ts";
 export * from "./json.ts";
 export * from "./label-selector.ts";

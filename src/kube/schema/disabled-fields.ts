@@ -1,8 +1,9 @@
-import { assertDefined } from "../../lib/base/index.ts";
-import { isGateOn, isObject, type Json, type JsonObject } from "../meta/index.ts";
+import { check } from "../../lib/base/index.ts";
+import { isFeatureGate, isObject, type Json, type JsonObject, type KubernetesRelease } from "../meta/index.ts";
 import { BuiltinSchema } from "./build.ts";
 import { GATES_OF_FIELDS } from "./gen/gated-fields.ts";
-import type { Schema } from "./types.ts";
+import { releaseOfKind } from "./kinds.ts";
+import type { KindSchema, Schema } from "./types.ts";
 
 interface GateRule {
   /** The field is dropped if one of these is off. */
@@ -18,6 +19,7 @@ const CORRECTIONS: Readonly<Record<string, GateRule>> = {
   // The marker is missing, or is one level too deep.
   "io.k8s.api.core.v1.Lifecycle.stopSignal": { gates: ["ContainerStopSignals"], dropsEmptyHolder: true },
   "io.k8s.api.core.v1.VolumeMountStatus.volumeStatus": { gates: ["ImageVolumeWithDigest"] },
+  "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition.observedGeneration": { gates: ["HPAGeneration"] },
   // The marker names a gate that does not exist.
   "io.k8s.api.core.v1.VolumeProjection.podCertificate": { gates: ["PodCertificateRequest"] },
   "io.k8s.api.storage.v1.CSIDriverSpec.storageCapacity": { gates: [] },
@@ -33,29 +35,41 @@ const CORRECTIONS: Readonly<Record<string, GateRule>> = {
 const EACH = "*";
 
 export interface DisabledField extends GateRule {
+  /** It consists of the OpenAPI name of the field's type, and the field's own name. */
+  readonly key: string;
   readonly path: readonly string[];
   /** A stored object that has one field of a feature keeps all of them. */
   readonly feature: string;
 }
 
-function findDisabledFields(schema: Schema, path: readonly string[], ancestors: readonly Schema[]): readonly DisabledField[] {
-  if (schema.kind === "list") return findDisabledFields(schema.items, [...path, EACH], ancestors);
-  if (schema.kind === "map") return findDisabledFields(schema.values, [...path, EACH], ancestors);
+function isOff(gate: string, release: KubernetesRelease): boolean {
+  check(isFeatureGate(gate), `a field names the unknown gate ${gate}`);
+  return !release.isOn(gate);
+}
+
+function findDisabledFields(
+  release: KubernetesRelease,
+  schema: Schema,
+  path: readonly string[],
+  ancestors: readonly Schema[],
+): readonly DisabledField[] {
+  if (schema.kind === "list") return findDisabledFields(release, schema.items, [...path, EACH], ancestors);
+  if (schema.kind === "map") return findDisabledFields(release, schema.values, [...path, EACH], ancestors);
   if (!(schema instanceof BuiltinSchema) || ancestors.includes(schema)) return [];
   const packageName = schema.name.slice(0, schema.name.lastIndexOf("."));
   return schema.list.flatMap((field) => {
     const key = `${packageName}.${field.inlinedIn.at(-1) ?? field.owner}.${field.name}`;
     const rule = CORRECTIONS[key] ?? { gates: GATES_OF_FIELDS[key] ?? [] };
-    const offGate = rule.gates.find((gate) => !assertDefined(isGateOn(gate), `the gate ${gate} of ${key}`));
-    if (offGate === undefined) return findDisabledFields(field.schema, [...path, field.name], [...ancestors, schema]);
-    return { ...rule, path: [...path, field.name], feature: rule.isKeptAlone ? key : offGate };
+    const offGate = rule.gates.find((gate) => isOff(gate, release));
+    if (offGate === undefined) return findDisabledFields(release, field.schema, [...path, field.name], [...ancestors, schema]);
+    return { ...rule, key, path: [...path, field.name], feature: rule.isKeptAlone ? key : offGate };
   });
 }
 
-const disabledFields = new WeakMap<Schema, readonly DisabledField[]>();
+const disabledFields = new WeakMap<KindSchema, readonly DisabledField[]>();
 /** Lists the fields of a kind whose feature gate is off. A custom kind has none. */
-export const listDisabledFields = (root: Schema): readonly DisabledField[] =>
-  disabledFields.getOrInsertComputed(root, () => findDisabledFields(root, [], []));
+export const listDisabledFields = (kind: KindSchema): readonly DisabledField[] =>
+  disabledFields.getOrInsertComputed(kind, () => findDisabledFields(releaseOfKind(kind), kind.root, [], []));
 
 const listChildren = (value: Json): readonly Json[] => (typeof value === "object" && value !== null ? Object.values(value) : []);
 
@@ -77,8 +91,8 @@ function dropField(value: Json, field: DisabledField, depth = 0): void {
 }
 
 /** Removes the fields whose feature gate is off from `object`, unless the stored object already uses that feature. */
-export function dropDisabledFields(root: Schema, object: JsonObject, stored: JsonObject | undefined): void {
-  const fields = listDisabledFields(root);
+export function dropDisabledFields(kind: KindSchema, object: JsonObject, stored: JsonObject | undefined): void {
+  const fields = listDisabledFields(kind);
   for (const field of fields) {
     if (!hasField(object, field.path)) continue;
     if (!fields.some(({ feature, path }) => feature === field.feature && hasField(stored, path))) dropField(object, field);

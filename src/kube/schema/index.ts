@@ -11,7 +11,7 @@ export { decodeProtobuf, protobufKind } from "./envelope.ts";
 export { DecodeError } from "./errors.ts";
 export { type Decoded, decodeJson, decodeStoredJson, parseJsonBody, toNormalForm } from "./json.ts";
 export { indexByKind, type KindTable } from "./kind-table.ts";
-export { allKinds, allTypes, kindSchema, schemaOf } from "./kinds.ts";
+export { allKinds, allTypes, kindInRelease, kindSchema, releaseOfKind, schemaOf } from "./kinds.ts";
 export { NESTING_MAX } from "./limits.ts";
 export { unionsOf } from "./messages.ts";
 export { type Emptied, type FieldValidation, withoutExact } from "./normalize.ts";

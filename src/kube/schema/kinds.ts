@@ -1,4 +1,4 @@
-import { type GroupVersionKind, parseApiVersion } from "../meta/index.ts";
+import { type GroupVersionKind, type KubernetesRelease, LATEST_RELEASE, parseApiVersion } from "../meta/index.ts";
 import { type BuiltinSchema, findBuiltin } from "./build.ts";
 import { messageNames, packages, readMessage } from "./messages.ts";
 import type { KindSchema, Schema } from "./types.ts";
@@ -40,6 +40,15 @@ export function kindSchema(gvk: GroupVersionKind): BuiltinKind | undefined {
   const kind = { gvk: { group: gvk.group, version: gvk.version, kind: gvk.kind }, root, protobuf: true };
   kinds.set(key, kind);
   return kind;
+}
+
+export const releaseOfKind = (kind: KindSchema): KubernetesRelease => kind.release ?? LATEST_RELEASE;
+
+const emulatedKinds = new Map<KubernetesRelease, Map<KindSchema, KindSchema>>();
+/** Returns a built-in kind as this release serves it. The result is always the same object. */
+export function kindInRelease(kind: KindSchema, release: KubernetesRelease): KindSchema {
+  if (release === releaseOfKind(kind)) return kind;
+  return emulatedKinds.getOrInsertComputed(release, () => new Map()).getOrInsertComputed(kind, () => ({ ...kind, release }));
 }
 
 /** By the name in OpenAPI ("io.k8s.api.core.v1.PodSpec"); undefined: there is none. */

@@ -1,4 +1,4 @@
-import type { GroupVersionKind, Json } from "../meta/index.ts";
+import type { GroupVersionKind, Json, KubernetesRelease } from "../meta/index.ts";
 
 /**
  * The type of a value, used by decoding, strict validation, defaulting, patches, apply, both encodings and OpenAPI. Built-in kinds get it
@@ -79,4 +79,6 @@ export interface KindSchema {
   readonly root: ObjectSchema;
   /** Kinds that protobuf can carry; custom ones cannot. */
   readonly protobuf: boolean;
+  /** The feature gates of this release decide the kind's defaults and disabled fields. It is absent for the latest release. */
+  readonly release?: KubernetesRelease;
 }

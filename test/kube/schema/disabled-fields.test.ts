@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { RESOURCES } from "../../../src/kube/api/index.ts";
-import { isGateOn, type JsonObject } from "../../../src/kube/meta/index.ts";
+import { type JsonObject, LATEST_RELEASE, PREVIOUS_RELEASE } from "../../../src/kube/meta/index.ts";
 import { dropDisabledFields, kindSchema, listDisabledFields } from "../../../src/kube/schema/index.ts";
 import { assertDefined } from "../../../src/lib/base/index.ts";
 
-const rootOf = (name: string) => assertDefined(kindSchema(RESOURCES[name as keyof typeof RESOURCES]), name).root;
+const kindOf = (name: string) => assertDefined(kindSchema(RESOURCES[name as keyof typeof RESOURCES]), name);
 const inPodSpec = (path: string) =>
   [
     ...["containers", "initContainers", "ephemeralContainers"].map((list) => `${list}.*.lifecycle.stopSignal`),
@@ -39,14 +39,16 @@ const DROPPED: Record<string, readonly string[]> = {
 
 test("each kind loses the fields that it loses in Kubernetes", () => {
   for (const name of Object.keys(RESOURCES)) {
-    const paths = listDisabledFields(rootOf(name)).map(({ path }) => path.join("."));
+    const paths = listDisabledFields(kindOf(name)).map(({ path }) => path.join("."));
     expect(paths.toSorted(), name).toEqual((DROPPED[name] ?? []).toSorted());
   }
 });
 
 test("a gate has the default of the served release", () => {
   // WatchList was on in 1.32, off in 1.33, and is on again since 1.34.
-  expect(["WatchList", "KMSv1", "NoSuchGate", "constructor"].map(isGateOn)).toEqual([true, false, undefined, undefined]);
+  const gates = ["WatchList", "KMSv1", "HPAScaleToZero", "HPAGeneration"] as const;
+  expect(gates.map(LATEST_RELEASE.isOn)).toEqual([true, false, true, true]);
+  expect(gates.map(PREVIOUS_RELEASE.isOn)).toEqual([true, false, false, false]);
 });
 
 const preStop = { sleep: { seconds: 1 } };
@@ -71,6 +73,6 @@ test.each<[string, string, JsonObject, JsonObject | undefined, JsonObject]>([
   ["false is a value", "csiDrivers", { preventPodSchedulingIfMissing: false }, {}, {}],
 ])("%s", (_, name, spec, storedSpec, expected) => {
   const object = { spec: structuredClone(spec) };
-  dropDisabledFields(rootOf(name), object, storedSpec && { spec: storedSpec });
+  dropDisabledFields(kindOf(name), object, storedSpec && { spec: storedSpec });
   expect(object.spec).toEqual(expected);
 });

@@ -8,19 +8,19 @@ import { apiAddressIn } from "../services/index.ts";
 import { CREATED_TOGETHER_MAX } from "../storage/index.ts";
 import type { Api } from "../verbs/index.ts";
 import type { Advertised } from "./api-addresses.ts";
+import { BOOTSTRAP_ROLES } from "./gen/roles.ts";
 import { BOOTSTRAP_OBJECTS } from "./objects.ts";
 
 /** Names that Kubernetes gives the makers of these objects. */
 export const MANAGER = "kube-apiserver";
 export const FLOW_CONTROL_MANAGER = "api-priority-and-fairness-config-producer-v1";
 export const FLOW_CONTROL = "flowcontrol.apiserver.k8s.io";
-const RBAC = "rbac.authorization.k8s.io";
 const NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 const PARALLEL = 64;
 
 /** The role of all nodes, as it is created. */
 export const roleOfNodes = (): KubeObject | undefined =>
-  BOOTSTRAP_OBJECTS.map((text) => parseJson(text) as KubeObject).find((o) => o.kind === "ClusterRole" && o.metadata.name === "system:node");
+  rightsObjects().find((o) => o.kind === "ClusterRole" && o.metadata.name === "system:node");
 
 /** The ServiceCIDR that every cluster has. */
 export const SERVICE_RANGES = "kubernetes";
@@ -42,7 +42,7 @@ export interface BootstrapFacts {
 
 /** Creates the initial objects of a cluster. Masters do so concurrently; existing objects are left unchanged. */
 export async function bootstrap(api: Api, facts: BootstrapFacts): Promise<void> {
-  const ofRelease = [...namespaces(), ...builtIn(facts.serviceCidrs)].filter((object) => !(facts.keepsRoles && isRbac(object)));
+  const ofRelease = [...namespaces(), ...(facts.keepsRoles ? [] : rightsObjects()), ...builtIn(facts.serviceCidrs)];
   for (let i = 0; i < ofRelease.length; i += CREATED_TOGETHER_MAX) await together(api, ofRelease.slice(i, i + CREATED_TOGETHER_MAX));
   await inParallel(api, [...kubernetesService(facts), authentication(facts)]);
   if (facts.dualStack) await addSecondFamily(api);
@@ -62,8 +62,7 @@ export const keptObjects = (facts: BootstrapFacts): readonly KubeObject[] => [
 ];
 export const builtInApiServices = (): readonly KubeObject[] => builtIn().filter(({ kind }) => kind === "APIService");
 /** Roles and bindings, which are put right at a start. */
-export const rightsObjects = (): readonly KubeObject[] => builtIn().filter(isRbac);
-const isRbac = ({ apiVersion }: KubeObject): boolean => apiVersion.startsWith(RBAC);
+export const rightsObjects = (): readonly KubeObject[] => BOOTSTRAP_ROLES.map((text) => parseJson(text) as KubeObject);
 /** Creates those that are missing; namespaces have to come first. */
 export async function createMissing(api: Api, objects: readonly KubeObject[], { dualStack }: BootstrapFacts): Promise<void> {
   for (const object of objects) {

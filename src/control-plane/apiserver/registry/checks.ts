@@ -1,7 +1,7 @@
 import type { FieldError, Json, KubeObject } from "../../../kube/meta/index.ts";
 import { areCommonOwners, withFormerTimes } from "../../../kube/patch/index.ts";
 import { pushAll } from "../../../lib/base/index.ts";
-import type { Strategy } from "../resources/index.ts";
+import { releaseOfRow, type Strategy } from "../resources/index.ts";
 import {
   dnsSubdomainErrors,
   finalizerNameErrors,
@@ -38,7 +38,10 @@ function newErrors(target: Target, object: KubeObject): readonly FieldError[] {
   const { row } = target;
   const name = row.strategy.nameErrors ?? dnsSubdomainErrors;
   const rules = { namespaced: row.namespaced, name, standardFinalizers: true };
-  const own = [...(row.strategy.ownMetadata ? [] : metaErrors(object.metadata, rules)), ...(row.strategy.validate?.(object) ?? [])];
+  const own = [
+    ...(row.strategy.ownMetadata ? [] : metaErrors(object.metadata, rules)),
+    ...(row.strategy.validate?.(object, { release: releaseOfRow(row) }) ?? []),
+  ];
   if (own.length > 0) return own;
   // Metadata that the first look found nothing in can only break what differs: the rules of names.
   return row.strategy.ownMetadata
@@ -60,6 +63,6 @@ function changeErrors(
     ...metaUpdateErrors(metadata, old.metadata),
   ];
   if (repeats) pushAll(found, found.length === 0 ? finalizerNameErrors(metadata) : metaUpdateErrors(metadata, old.metadata, STANDARD));
-  pushAll(found, strategy.validateUpdate?.(object, old, { warn }) ?? []);
+  pushAll(found, strategy.validateUpdate?.(object, old, { warn, release: releaseOfRow(target.row) }) ?? []);
   return found;
 }

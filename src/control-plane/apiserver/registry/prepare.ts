@@ -1,7 +1,7 @@
 import { equalJson, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
 import { dropDisabledFields } from "../../../kube/schema/index.ts";
 import type { Identifiers } from "../../../lib/host/index.ts";
-import type { Strategy, WriteContext } from "../resources/index.ts";
+import { releaseOfRow, type Strategy, type WriteContext } from "../resources/index.ts";
 import type { SharedParts } from "./crowds.ts";
 import { generatedName } from "./names.ts";
 import { getStorageCodec } from "./objects.ts";
@@ -9,7 +9,7 @@ import type { Target, Writer } from "./types.ts";
 
 function contextOf(target: Target, writer: Writer, ids: Identifiers): WriteContext {
   const { user, dryRun, nowMs, warn } = writer;
-  return { user, namespace: target.namespace, nowMs, dryRun, newUid: () => ids.uuid(), warn };
+  return { user, release: releaseOfRow(target.row), namespace: target.namespace, nowMs, dryRun, newUid: () => ids.uuid(), warn };
 }
 
 /** The name and namespace of a new object. One that is generated is another one at each call. */
@@ -64,7 +64,7 @@ export function prepareChanged(target: Target, object: KubeObject, old: KubeObje
 /** This comes before the strategy, which must not take a field that is never stored for a change. */
 function dropDisabled({ row }: Target, object: KubeObject, old: KubeObject | undefined): void {
   if (row.custom !== undefined || row.stored === undefined) return;
-  dropDisabledFields(row.stored.schema().root, object as JsonObject, old as JsonObject | undefined);
+  dropDisabledFields(row.stored.schema(), object as JsonObject, old as JsonObject | undefined);
 }
 
 type Meta = KubeObject["metadata"];

@@ -1,4 +1,4 @@
-export { builtinRows } from "./builtin.ts";
+export { builtinRows, listBuiltinRows, releaseOfRow } from "./builtin.ts";
 export { type CustomDefinition, type CustomRules, customRow, type DefinedVersion, type KindOfVersion } from "./custom.ts";
 export { renewVersion } from "./former-versions.ts";
 export { type EndpointOrigin, hollowText, isHollowPod, isMadeUp } from "./hollow.ts";

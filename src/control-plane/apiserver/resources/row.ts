@@ -1,5 +1,5 @@
 import type { Resource } from "../../../kube/api/index.ts";
-import type { GroupVersionKind, KubeObject } from "../../../kube/meta/index.ts";
+import type { FeatureGate, GroupVersionKind, KubeObject } from "../../../kube/meta/index.ts";
 import { type KindSchema, kindSchema } from "../../../kube/schema/index.ts";
 import { check } from "../../../lib/base/index.ts";
 import { type KindRules, rulesOf } from "../validation/index.ts";
@@ -8,7 +8,7 @@ import type { Conversion, PartSubresource, ResourceRow, ServedVersion, Strategy,
 import { VERBS } from "./types.ts";
 
 /** Looked up at the first question: several are asked in each request. */
-function once<T>(make: () => T): () => T {
+export function once<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;
   return () => {
     made ??= { value: make() };
@@ -35,6 +35,7 @@ interface BuiltinSpec {
   readonly conversions?: Readonly<Record<string, Conversion>>;
   readonly versionLabels?: Readonly<Record<string, FieldLabels>>;
   readonly deprecation?: string;
+  readonly gate?: FeatureGate;
 }
 
 /** A built-in resource: its row with the schema and the rules that belong to its kind. */
@@ -69,6 +70,7 @@ export function builtin({ group, version, resource, kind, namespaced }: Resource
           },
     strategy,
     subresources: (spec.subresources ?? []).map((s) => withRules(s, rules)),
+    ...(spec.gate === undefined ? {} : { gate: spec.gate }),
   };
 }
 

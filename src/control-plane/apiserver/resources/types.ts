@@ -1,4 +1,12 @@
-import type { FieldError, GroupVersionKind, Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import type {
+  FeatureGate,
+  FieldError,
+  GroupVersionKind,
+  Json,
+  JsonObject,
+  KubeObject,
+  KubernetesRelease,
+} from "../../../kube/meta/index.ts";
 import type { KindSchema } from "../../../kube/schema/index.ts";
 
 export const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"] as const;
@@ -15,6 +23,8 @@ export interface User {
 /** What a strategy or an admission plugin may know of the request that it is part of. */
 export interface WriteContext {
   readonly user: User;
+  /** The cluster serves this release. */
+  readonly release: KubernetesRelease;
   readonly namespace: string;
   /** Wall clock. */
   readonly nowMs: number;
@@ -73,9 +83,9 @@ export interface Strategy {
   readonly alike?: string;
   prepareForCreate?(object: KubeObject, context: WriteContext): void;
   prepareForUpdate?(object: KubeObject, old: KubeObject, context: WriteContext): void;
-  validate?(object: KubeObject): readonly FieldError[];
+  validate?(object: KubeObject, context?: Pick<WriteContext, "release">): readonly FieldError[];
   /** Called after the object's meta was checked against the old one's; `validate` is not called besides. */
-  validateUpdate?(object: KubeObject, old: KubeObject, context: Pick<WriteContext, "warn">): readonly FieldError[];
+  validateUpdate?(object: KubeObject, old: KubeObject, context: Pick<WriteContext, "warn" | "release">): readonly FieldError[];
   warnings?(object: KubeObject, old: KubeObject | undefined): readonly string[];
   /** Called last on a valid object, before it is stored; changes `object`. */
   canonicalize?(object: KubeObject): void;
@@ -220,6 +230,8 @@ export interface ResourceRow {
   readonly strategy: Strategy;
   readonly subresources: readonly Subresource[];
   readonly custom?: CustomFacts;
+  /** A release in which this gate is off does not serve the resource. */
+  readonly gate?: FeatureGate;
 }
 /** What only rows of custom kinds have. */
 export interface CustomFacts {

@@ -1,5 +1,10 @@
-import type { FieldError, KubeObject } from "../../../kube/meta/index.ts";
+import type { FieldError, KubeObject, KubernetesRelease } from "../../../kube/meta/index.ts";
 import type { KindTable } from "../../../kube/schema/index.ts";
+
+/** Only a rule that follows a feature gate needs it. Without it, the rules of the latest release apply. */
+export interface RuleContext {
+  readonly release: KubernetesRelease;
+}
 
 /**
  * The rules of one kind beyond its metadata, which the registry checks first for all kinds alike (`meta.ts`). Objects are in the
@@ -13,11 +18,11 @@ export interface KindRules {
    * only what it checks of every object. "parts": only in the rules of `parts`; "all": everywhere.
    */
   readonly ownMetadata?: "parts" | "all";
-  create(object: KubeObject): readonly FieldError[];
+  create(object: KubeObject, context?: RuleContext): readonly FieldError[];
   /** Everything that an update must satisfy, `create`'s rules included where Kubernetes checks them again. */
-  update(object: KubeObject, old: KubeObject): readonly FieldError[];
+  update(object: KubeObject, old: KubeObject, context?: RuleContext): readonly FieldError[];
   /** Rules of a write to a subresource: status, approval, resize, ephemeralcontainers, finalize. */
-  readonly parts?: Readonly<Record<string, (object: KubeObject, old: KubeObject) => readonly FieldError[]>>;
+  readonly parts?: Readonly<Record<string, (object: KubeObject, old: KubeObject, context?: RuleContext) => readonly FieldError[]>>;
   /** Texts for `Warning:` headers. */
   warnings?(object: KubeObject, old: KubeObject | undefined): readonly string[];
   readonly partWarnings?: Readonly<Record<string, (object: KubeObject, old: KubeObject) => readonly string[]>>;

@@ -11,6 +11,7 @@ import {
   runWorkers,
   WorkQueue,
 } from "../../../kube/client/index.ts";
+import { type KubernetesRelease, LATEST_RELEASE } from "../../../kube/meta/index.ts";
 import type { Random } from "../../../lib/base/index.ts";
 import { type Clock, type Log, TimeSlicer } from "../../../lib/host/index.ts";
 import { RETRY_MS_MAX } from "./limits.ts";
@@ -28,6 +29,8 @@ export interface ControllersOptions {
   /** @internal An apiserver in this process provides it. With it, a new leader waits until its caches are current. */
   readonly sendBookmarks?: () => Promise<number | undefined>;
   readonly controllers?: ControllerOptions;
+  /** @internal The default is the latest release. */
+  readonly release?: KubernetesRelease | undefined;
   readonly metrics?: Pick<LoopMetrics, "queue"> | undefined;
   /** `name`: of another Lease than kube-controller-manager's, for another table. */
   readonly election?: Partial<Pick<ElectionOptions, "name" | "leaseMs" | "renewDeadlineMs" | "retryPeriodMs" | "isGone">>;
@@ -40,13 +43,14 @@ export interface RunningControllers {
 }
 
 /** Runs all controllers of a table under one Lease. While another process leads, the informers are on standby. */
-export function runControllers(table: readonly ControllerDefinition[], options: ControllersOptions): RunningControllers {
-  const { clock, random, log } = options;
+export function runControllers(definitions: readonly ControllerDefinition[], options: ControllersOptions): RunningControllers {
+  const { clock, random, log, release = LATEST_RELEASE } = options;
+  const table = definitions.filter(({ gate }) => release.isOn(gate));
   const own = options.client("");
   const informers = new InformerFactory({ client: own, clock, random: random.fork("informers"), log });
   for (const read of table.flatMap((row) => row.reads)) {
-    if ("scope" in read) informers.of(read.of, read.scope);
-    else informers.of(read);
+    if (!("of" in read)) informers.of(read);
+    else if (release.isOn(read.gate)) informers.of(read.of, read.scope);
   }
   informers.rest();
   informers.start();
@@ -137,6 +141,7 @@ class Reign {
       events: eventsAs(row.component ?? row.account),
       eventsAs,
       options: this.#o.controllers ?? {},
+      release: this.#o.release ?? LATEST_RELEASE,
     };
     const queue = new WorkQueue({ clock, maxMs: RETRY_MS_MAX, meter: this.#o.metrics?.queue(row.name) });
     const enqueue: Enqueue = Object.assign((key: string) => queue.add(key), {

@@ -7,6 +7,7 @@ import type {
   Resource,
   RestClient,
 } from "../../../kube/client/index.ts";
+import type { FeatureGate, KubernetesRelease } from "../../../kube/meta/index.ts";
 import type { Random } from "../../../lib/base/index.ts";
 import type { Clock, Log } from "../../../lib/host/index.ts";
 
@@ -22,6 +23,8 @@ export interface ControllerContext {
   /** Under the name of a part of it that Kubernetes' events show. */
   readonly eventsAs: (component: string) => EventRecorder;
   readonly options: ControllerOptions;
+  /** The cluster serves this release. The controllers start again when it changes. */
+  readonly release: KubernetesRelease;
 }
 /** What the cluster's files and flags say. */
 export interface ControllerOptions {
@@ -113,8 +116,10 @@ export interface ControllerDefinition {
   /** The source of its events where that is not the account. */
   readonly component?: string;
   readonly workers: number;
+  /** The controller does not run in a release in which this gate is off. */
+  readonly gate?: FeatureGate;
   /** Lists the collections, or parts of them, whose caches must be synced before the controller starts. Every master keeps these caches. */
-  readonly reads: readonly (Resource | { readonly of: Resource; readonly scope: InformerScope })[];
+  readonly reads: readonly (Resource | { readonly of: Resource; readonly scope?: InformerScope; readonly gate?: FeatureGate })[];
   create(context: ControllerContext): RunningController;
 }
 

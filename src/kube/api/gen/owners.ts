@@ -4,12 +4,13 @@ import type * as k from "./types.ts";
 export interface QuantityOwners {
   readonly allocatable: k.NodeStatus;
   readonly allocatedResources: k.PersistentVolumeClaimStatus | k.PodStatus | k.ContainerStatus;
-  readonly allocationMultiplier: k.NodeAllocatableResourceMapping;
   readonly averageValue: k.MetricTarget | k.MetricValueStatus;
   readonly capacity: k.CSIStorageCapacity | k.NodeStatus | k.PersistentVolumeClaimStatus | k.PersistentVolumeSpec;
+  readonly capacityMultiplier: k.NodeAllocatableMapping;
   readonly consumedCapacity: k.DeviceRequestAllocationResult;
   readonly default: k.LimitRangeItem | k.CapacityRequestPolicy;
   readonly defaultRequest: k.LimitRangeItem;
+  readonly deviceMultiplier: k.NodeAllocatableMapping;
   readonly divisor: k.ResourceFieldSelector;
   readonly hard: k.ResourceQuotaSpec | k.ResourceQuotaStatus;
   readonly limits: k.VolumeResourceRequirements | k.ResourceRequirements;
@@ -18,9 +19,11 @@ export interface QuantityOwners {
   readonly maximumVolumeSize: k.CSIStorageCapacity;
   readonly min: k.LimitRangeItem | k.CapacityRequestPolicyRange;
   readonly overhead: k.PodSpec;
+  readonly perContainer: k.NodeAllocatableOverheadResources | k.NodeAllocatableOverhead;
+  readonly perPod: k.NodeAllocatableOverheadResources | k.NodeAllocatableOverhead;
   readonly podFixed: k.Overhead;
+  readonly quantity: k.NodeAllocatableMappedResources;
   readonly requests: k.VolumeResourceRequirements | k.ResourceRequirements | k.CapacityRequirements;
-  readonly resources: k.NodeAllocatableResourceClaimStatus;
   readonly sizeLimit: k.EmptyDirVolumeSource;
   readonly step: k.CapacityRequestPolicyRange;
   readonly tolerance: k.HPAScalingRules;
@@ -46,7 +49,7 @@ export interface TimeOwners {
   readonly lastScheduleTime: k.CronJobStatus;
   readonly lastSuccessfulTime: k.CronJobStatus;
   readonly lastTimestamp: k.Event;
-  readonly lastTransitionTime: k.NamespaceCondition | k.NodeCondition | k.PersistentVolumeClaimCondition | k.PodCondition | k.ReplicationControllerCondition | k.Condition | k.APIServiceCondition | k.DaemonSetCondition | k.DeploymentCondition | k.ReplicaSetCondition | k.StatefulSetCondition | k.HorizontalPodAutoscalerCondition | k.JobCondition | k.CertificateSigningRequestCondition | k.CustomResourceDefinitionCondition | k.FlowSchemaCondition | k.PriorityLevelConfigurationCondition;
+  readonly lastTransitionTime: k.NamespaceCondition | k.NodeCondition | k.PersistentVolumeClaimCondition | k.VolumeHealthStatus | k.PodCondition | k.PodVolumeHealth | k.ReplicationControllerCondition | k.Condition | k.APIServiceCondition | k.DaemonSetCondition | k.DeploymentCondition | k.ReplicaSetCondition | k.StatefulSetCondition | k.HorizontalPodAutoscalerCondition | k.JobCondition | k.CertificateSigningRequestCondition | k.CustomResourceDefinitionCondition | k.FlowSchemaCondition | k.PriorityLevelConfigurationCondition | k.StorageHealthCondition;
   readonly lastUpdateTime: k.DeploymentCondition | k.CertificateSigningRequestCondition;
   readonly startTime: k.PodStatus | k.JobStatus;
   readonly startedAt: k.ContainerStateRunning | k.ContainerStateTerminated;

@@ -3,9 +3,9 @@ import type { Json } from "../../meta/index.ts";
 import type { ApiObject, Template } from "../object.ts";
 
 export interface ConfigMap extends ApiObject {
+  readonly immutable?: boolean;
   readonly data?: Readonly<Record<string, string>>;
   readonly binaryData?: Readonly<Record<string, string>>;
-  readonly immutable?: boolean;
 }
 export interface Endpoints extends ApiObject {
   readonly subsets?: readonly EndpointSubset[];
@@ -61,10 +61,10 @@ export interface ResourceQuota extends ApiObject {
   readonly status: ResourceQuotaStatus;
 }
 export interface Secret extends ApiObject {
-  readonly data?: Readonly<Record<string, string>>;
-  readonly type: string;
-  readonly stringData?: Readonly<Record<string, string>>;
   readonly immutable?: boolean;
+  readonly data?: Readonly<Record<string, string>>;
+  readonly stringData?: Readonly<Record<string, string>>;
+  readonly type: string;
 }
 export interface ServiceAccount extends ApiObject {
   readonly secrets?: readonly ObjectReference[];
@@ -80,7 +80,7 @@ export interface APIService extends ApiObject {
   readonly status: APIServiceStatus;
 }
 export interface ControllerRevision extends ApiObject {
-  readonly data: Json | null;
+  readonly data: Json;
   readonly revision: number;
 }
 export interface DaemonSet extends ApiObject {
@@ -172,6 +172,7 @@ export interface CSIDriver extends ApiObject {
 }
 export interface CSINode extends ApiObject {
   readonly spec: CSINodeSpec;
+  readonly status: CSINodeStatus;
 }
 export interface CSIStorageCapacity extends ApiObject {
   readonly nodeTopology?: LabelSelector;
@@ -339,6 +340,7 @@ export interface NodeSpec {
   readonly taints?: readonly Taint[];
   readonly configSource?: NodeConfigSource;
   readonly externalID?: string;
+  readonly podPreemptionPolicy?: NodePodPreemptionPolicy;
 }
 export interface NodeStatus {
   readonly capacity?: Readonly<Record<string, string>>;
@@ -376,6 +378,7 @@ export interface PersistentVolumeClaimStatus {
   readonly allocatedResourceStatuses?: Readonly<Record<string, string>>;
   readonly currentVolumeAttributesClassName?: string;
   readonly modifyVolumeStatus?: ModifyVolumeStatus;
+  readonly healthStatus?: VolumeHealthStatus;
 }
 export interface PersistentVolumeSpec {
   readonly capacity?: Readonly<Record<string, string>>;
@@ -459,6 +462,7 @@ export interface PodSpec {
   readonly resources?: ResourceRequirements;
   readonly hostnameOverride?: string;
   readonly schedulingGroup?: PodSchedulingGroup;
+  readonly evictionResponders?: readonly EvictionResponder[];
 }
 export interface PodStatus {
   readonly observedGeneration?: number;
@@ -482,6 +486,7 @@ export interface PodStatus {
   readonly allocatedResources?: Readonly<Record<string, string>>;
   readonly resources?: ResourceRequirements;
   readonly nodeAllocatableResourceClaimStatuses?: readonly NodeAllocatableResourceClaimStatus[];
+  readonly volumeHealth?: readonly PodVolumeHealth[];
 }
 export interface PodTemplateSpec {
   readonly metadata: ObjectMeta;
@@ -682,6 +687,7 @@ export interface JobSpec {
   readonly suspend?: boolean;
   readonly podReplacementPolicy?: "TerminatingOrFailed" | "Failed";
   readonly managedBy?: string;
+  readonly scheduling?: JobSchedulingConfiguration;
 }
 export interface JobStatus {
   readonly conditions?: readonly JobCondition[];
@@ -690,21 +696,21 @@ export interface JobStatus {
   readonly active?: number;
   readonly succeeded?: number;
   readonly failed?: number;
+  readonly terminating?: number;
   readonly completedIndexes?: string;
+  readonly failedIndexes?: string;
   readonly uncountedTerminatedPods?: UncountedTerminatedPods;
   readonly ready?: number;
-  readonly failedIndexes?: string;
-  readonly terminating?: number;
 }
 export interface CertificateSigningRequestSpec {
   readonly request: string;
+  readonly signerName: string;
+  readonly expirationSeconds?: number;
+  readonly usages?: readonly string[];
   readonly username?: string;
   readonly uid?: string;
   readonly groups?: readonly string[];
-  readonly usages?: readonly string[];
   readonly extra?: Readonly<Record<string, readonly string[]>>;
-  readonly signerName: string;
-  readonly expirationSeconds?: number;
 }
 export interface CertificateSigningRequestStatus {
   readonly conditions?: readonly CertificateSigningRequestCondition[];
@@ -715,10 +721,10 @@ export interface IngressClassSpec {
   readonly parameters?: IngressClassParametersReference;
 }
 export interface IngressSpec {
+  readonly ingressClassName?: string;
   readonly defaultBackend?: IngressBackend;
   readonly tls?: readonly IngressTLS[];
   readonly rules?: readonly IngressRule[];
-  readonly ingressClassName?: string;
 }
 export interface IngressStatus {
   readonly loadBalancer: IngressLoadBalancerStatus;
@@ -789,6 +795,9 @@ export interface CSIDriverSpec {
 }
 export interface CSINodeSpec {
   readonly drivers: readonly CSINodeDriver[];
+}
+export interface CSINodeStatus {
+  readonly storageHealth?: readonly StorageHealth[];
 }
 export interface LabelSelector {
   readonly matchLabels?: Readonly<Record<string, string>>;
@@ -861,12 +870,12 @@ export interface ValidatingWebhook {
   readonly clientConfig: WebhookClientConfig;
   readonly rules?: readonly RuleWithOperations[];
   readonly failurePolicy: "Ignore" | "Fail";
+  readonly matchPolicy: "Exact" | "Equivalent";
   readonly namespaceSelector: LabelSelector;
+  readonly objectSelector: LabelSelector;
   readonly sideEffects: "Unknown" | "None" | "Some" | "NoneOnDryRun";
   readonly timeoutSeconds: number;
   readonly admissionReviewVersions: readonly string[];
-  readonly matchPolicy: "Exact" | "Equivalent";
-  readonly objectSelector: LabelSelector;
   readonly matchConditions?: readonly MatchCondition[];
 }
 export interface CustomResourceDefinitionSpec {
@@ -941,6 +950,8 @@ export interface ResourceSliceSpec {
   readonly devices?: readonly Device[];
   readonly perDeviceNodeSelection?: boolean;
   readonly sharedCounters?: readonly CounterSet[];
+  readonly partitionTypeAttribute?: string;
+  readonly skipNodeOperations?: readonly ("NodePrepareResources" | "NodeUnprepareResources" | "*")[];
 }
 export interface FlowSchemaSpec {
   readonly priorityLevelConfiguration: PriorityLevelConfigurationReference;
@@ -1024,8 +1035,9 @@ export interface DeleteOptions {
 }
 export interface TokenRequestSpec {
   readonly audiences: readonly string[] | null;
-  readonly boundObjectRef: BoundObjectReference | null;
   readonly expirationSeconds: number;
+  readonly boundObjectRef: BoundObjectReference | null;
+  readonly attestations?: Readonly<Record<string, AttestationValue>>;
 }
 export interface TokenRequestStatus {
   readonly token: string;
@@ -1033,14 +1045,14 @@ export interface TokenRequestStatus {
 }
 export interface EndpointAddress {
   readonly ip: string;
-  readonly targetRef?: ObjectReference;
   readonly hostname?: string;
   readonly nodeName?: string;
+  readonly targetRef?: ObjectReference;
 }
 export interface CoreEndpointPort {
   readonly name?: string;
-  readonly protocol: "TCP" | "UDP" | "SCTP";
   readonly port: number;
+  readonly protocol: "TCP" | "UDP" | "SCTP";
   readonly appProtocol?: string;
 }
 export interface LimitRangeItem {
@@ -1066,6 +1078,9 @@ export interface Taint {
 }
 export interface NodeConfigSource {
   readonly configMap?: ConfigMapNodeConfigSource;
+}
+export interface NodePodPreemptionPolicy {
+  readonly disableResizePreemption?: readonly string[];
 }
 export interface NodeCondition {
   readonly type: string;
@@ -1094,6 +1109,7 @@ export interface NodeSystemInfo {
   readonly operatingSystem: string;
   readonly architecture: string;
   readonly swap?: NodeSwapStatus;
+  readonly runningInUserNamespace?: boolean;
 }
 export interface ContainerImage {
   readonly names: readonly string[] | null;
@@ -1142,6 +1158,10 @@ export interface PersistentVolumeClaimCondition {
 export interface ModifyVolumeStatus {
   readonly targetVolumeAttributesClassName?: string;
   readonly status: "Pending" | "InProgress" | "Infeasible";
+}
+export interface VolumeHealthStatus {
+  readonly healthConditions?: readonly VolumeHealthCondition[];
+  readonly lastTransitionTime: string | null;
 }
 export interface GCEPersistentDiskVolumeSource {
   readonly pdName: string;
@@ -1456,6 +1476,10 @@ export interface ResourceRequirements {
 export interface PodSchedulingGroup {
   readonly podGroupName?: string;
 }
+export interface EvictionResponder {
+  readonly name: string;
+  readonly priority: number;
+}
 export interface PodCondition {
   readonly type: string;
   readonly observedGeneration?: number;
@@ -1499,7 +1523,13 @@ export interface PodExtendedResourceClaimStatus {
 export interface NodeAllocatableResourceClaimStatus {
   readonly resourceClaimName: string;
   readonly containers?: readonly string[];
-  readonly resources: Readonly<Record<string, string>>;
+  readonly mapping?: readonly NodeAllocatableMappedResources[];
+  readonly overhead?: readonly NodeAllocatableOverheadResources[];
+}
+export interface PodVolumeHealth {
+  readonly name: string;
+  readonly healthConditions?: readonly VolumeHealthCondition[];
+  readonly lastTransitionTime: string | null;
 }
 export interface ObjectMeta {
   readonly name?: string;
@@ -1593,7 +1623,7 @@ export interface ReplicaSetCondition {
   readonly message?: string;
 }
 export interface StatefulSetUpdateStrategy {
-  readonly type: "RollingUpdate" | "OnDelete";
+  readonly type: "RollingUpdate" | "OnDelete" | "Recreate";
   readonly rollingUpdate?: RollingUpdateStatefulSetStrategy;
 }
 export interface StatefulSetPersistentVolumeClaimRetentionPolicy {
@@ -1641,6 +1671,7 @@ export interface HorizontalPodAutoscalerCondition {
   readonly lastTransitionTime: string | null;
   readonly reason?: string;
   readonly message?: string;
+  readonly observedGeneration?: number;
 }
 export interface JobTemplateSpec {
   readonly metadata: ObjectMeta;
@@ -1651,6 +1682,12 @@ export interface PodFailurePolicy {
 }
 export interface SuccessPolicy {
   readonly rules: readonly SuccessPolicyRule[];
+}
+export interface JobSchedulingConfiguration {
+  readonly schedulingPolicy?: WorkloadPodGroupSchedulingPolicy;
+  readonly schedulingConstraints?: WorkloadPodGroupSchedulingConstraints;
+  readonly disruptionMode?: WorkloadPodGroupDisruptionMode;
+  readonly resourceClaims?: readonly WorkloadPodGroupResourceClaim[];
 }
 export interface JobCondition {
   readonly type: string;
@@ -1666,11 +1703,11 @@ export interface UncountedTerminatedPods {
 }
 export interface CertificateSigningRequestCondition {
   readonly type: string;
+  readonly status: string;
   readonly reason?: string;
   readonly message?: string;
   readonly lastUpdateTime: string | null;
   readonly lastTransitionTime: string | null;
-  readonly status: string;
 }
 export interface IngressClassParametersReference {
   readonly apiGroup?: string;
@@ -1680,8 +1717,8 @@ export interface IngressClassParametersReference {
   readonly namespace?: string;
 }
 export interface IngressBackend {
-  readonly resource?: TypedLocalObjectReference;
   readonly service?: IngressServiceBackend;
+  readonly resource?: TypedLocalObjectReference;
 }
 export interface IngressTLS {
   readonly hosts?: readonly string[];
@@ -1717,6 +1754,10 @@ export interface CSINodeDriver {
   readonly nodeID: string;
   readonly topologyKeys: readonly string[] | null;
   readonly allocatable?: VolumeNodeResources;
+}
+export interface StorageHealth {
+  readonly name: string;
+  readonly healthConditions?: readonly StorageHealthCondition[];
 }
 export interface LabelSelectorRequirement {
   readonly key: string;
@@ -1883,7 +1924,7 @@ export interface Device {
   readonly bindingConditions?: readonly string[];
   readonly bindingFailureConditions?: readonly string[];
   readonly allowMultipleAllocations?: boolean;
-  readonly nodeAllocatableResourceMappings?: Readonly<Record<string, NodeAllocatableResourceMapping>>;
+  readonly nodeAllocatableResources?: Readonly<Record<string, NodeAllocatableResource>>;
 }
 export interface CounterSet {
   readonly name: string;
@@ -1901,7 +1942,7 @@ export interface PolicyRulesWithSubjects {
   readonly nonResourceRules?: readonly NonResourcePolicyRule[];
 }
 export interface FlowSchemaCondition {
-  readonly type?: string;
+  readonly type: string;
   readonly status?: string;
   readonly lastTransitionTime: string | null;
   readonly reason?: string;
@@ -1918,7 +1959,7 @@ export interface ExemptPriorityLevelConfiguration {
   readonly lendablePercent: number;
 }
 export interface PriorityLevelConfigurationCondition {
-  readonly type?: string;
+  readonly type: string;
   readonly status?: string;
   readonly lastTransitionTime: string | null;
   readonly reason?: string;
@@ -1965,6 +2006,9 @@ export interface BoundObjectReference {
   readonly name?: string;
   readonly uid?: string;
 }
+export interface AttestationValue {
+  readonly items: readonly string[] | null;
+}
 export interface ConfigMapNodeConfigSource {
   readonly namespace: string;
   readonly name: string;
@@ -1982,6 +2026,11 @@ export interface NodeRuntimeHandlerFeatures {
   readonly recursiveReadOnlyMounts?: boolean;
   readonly userNamespaces?: boolean;
 }
+export interface VolumeHealthCondition {
+  readonly status: "Inaccessible" | "DataLoss" | "Degraded";
+  readonly reason: string;
+  readonly message?: string;
+}
 export interface SecretReference {
   readonly name?: string;
   readonly namespace?: string;
@@ -1989,6 +2038,7 @@ export interface SecretReference {
 export interface EmptyDirVolumeSource {
   readonly medium?: string;
   readonly sizeLimit?: string;
+  readonly mode?: number;
 }
 export interface GitRepoVolumeSource {
   readonly repository: string;
@@ -2000,6 +2050,7 @@ export interface SecretVolumeSource {
   readonly items?: readonly KeyToPath[];
   readonly defaultMode: number;
   readonly optional?: boolean;
+  readonly defaultUser?: number;
 }
 export interface ISCSIVolumeSource {
   readonly targetPortal: string;
@@ -2057,6 +2108,7 @@ export interface CephFSVolumeSource {
 export interface DownwardAPIVolumeSource {
   readonly items?: readonly DownwardAPIVolumeFile[];
   readonly defaultMode: number;
+  readonly defaultUser?: number;
 }
 export interface AzureFileVolumeSource {
   readonly secretName: string;
@@ -2068,10 +2120,12 @@ export interface ConfigMapVolumeSource {
   readonly items?: readonly KeyToPath[];
   readonly defaultMode: number;
   readonly optional?: boolean;
+  readonly defaultUser?: number;
 }
 export interface ProjectedVolumeSource {
   readonly sources: readonly VolumeProjection[] | null;
   readonly defaultMode: number;
+  readonly defaultUser?: number;
 }
 export interface ScaleIOVolumeSource {
   readonly gateway: string;
@@ -2139,6 +2193,7 @@ export interface VolumeMount {
   readonly subPath?: string;
   readonly mountPropagation?: "None" | "HostToContainer" | "Bidirectional";
   readonly subPathExpr?: string;
+  readonly bindMountOptions?: readonly string[];
 }
 export interface VolumeDevice {
   readonly name: string;
@@ -2243,6 +2298,15 @@ export interface ContainerExtendedResourceRequest {
   readonly resourceName: string;
   readonly requestName: string;
 }
+export interface NodeAllocatableMappedResources {
+  readonly name: string;
+  readonly quantity: string;
+}
+export interface NodeAllocatableOverheadResources {
+  readonly name: string;
+  readonly perPod?: string;
+  readonly perContainer?: string;
+}
 export interface OwnerReference {
   readonly apiVersion: string;
   readonly kind: string;
@@ -2345,6 +2409,22 @@ export interface SuccessPolicyRule {
   readonly succeededIndexes?: string;
   readonly succeededCount?: number;
 }
+export interface WorkloadPodGroupSchedulingPolicy {
+  readonly basic?: WorkloadPodGroupBasicSchedulingPolicy;
+  readonly gang?: WorkloadPodGroupGangSchedulingPolicy;
+}
+export interface WorkloadPodGroupSchedulingConstraints {
+  readonly topology?: readonly TopologyConstraint[];
+}
+export interface WorkloadPodGroupDisruptionMode {
+  readonly single?: WorkloadPodGroupSingleDisruptionMode;
+  readonly all?: WorkloadPodGroupAllDisruptionMode;
+}
+export interface WorkloadPodGroupResourceClaim {
+  readonly name: string;
+  readonly resourceClaimName?: string;
+  readonly resourceClaimTemplateName?: string;
+}
 export interface IngressServiceBackend {
   readonly name: string;
   readonly port: ServiceBackendPort;
@@ -2369,6 +2449,14 @@ export interface NetworkPolicyPeer {
 }
 export interface VolumeNodeResources {
   readonly count?: number;
+}
+export interface StorageHealthCondition {
+  readonly status: "StorageUnreachable" | "StorageDegraded";
+  readonly reason: string;
+  readonly message?: string;
+  readonly accessMode?: string;
+  readonly volumeMode?: string;
+  readonly lastTransitionTime: string | null;
 }
 export interface NamedRuleWithOperations {
   readonly resourceNames?: readonly string[];
@@ -2473,6 +2561,7 @@ export interface DeviceCapacity {
 export interface DeviceCounterConsumption {
   readonly counterSet: string;
   readonly counters: Readonly<Record<string, Counter>>;
+  readonly compatibilityGroups?: readonly string[];
 }
 export interface DeviceTaint {
   readonly key: string;
@@ -2480,9 +2569,9 @@ export interface DeviceTaint {
   readonly effect: "None" | "NoSchedule" | "NoExecute";
   readonly timeAdded?: string;
 }
-export interface NodeAllocatableResourceMapping {
-  readonly capacityKey?: string;
-  readonly allocationMultiplier: string;
+export interface NodeAllocatableResource {
+  readonly mapping?: NodeAllocatableMapping;
+  readonly overhead?: NodeAllocatableOverhead;
 }
 export interface Counter {
   readonly value: string;
@@ -2520,12 +2609,14 @@ export interface KeyToPath {
   readonly key: string;
   readonly path: string;
   readonly mode?: number;
+  readonly user?: number;
 }
 export interface DownwardAPIVolumeFile {
   readonly path: string;
   readonly fieldRef?: ObjectFieldSelector;
   readonly resourceFieldRef?: ResourceFieldSelector;
   readonly mode?: number;
+  readonly user?: number;
 }
 export interface VolumeProjection {
   readonly secret?: SecretProjection;
@@ -2567,6 +2658,7 @@ export interface HTTPGetAction {
   readonly host?: string;
   readonly scheme: "HTTP" | "HTTPS";
   readonly httpHeaders?: readonly HTTPHeader[];
+  readonly protocol?: "HTTP1" | "HTTP2";
 }
 export interface TCPSocketAction {
   readonly port: number | string;
@@ -2575,6 +2667,7 @@ export interface TCPSocketAction {
 export interface GRPCAction {
   readonly port: number;
   readonly service: string;
+  readonly mode?: "Plaintext" | "TLS";
 }
 export interface LifecycleHandler {
   readonly exec?: ExecAction;
@@ -2665,6 +2758,15 @@ export interface PodFailurePolicyOnPodConditionsPattern {
   readonly type: string;
   readonly status: string;
 }
+export interface WorkloadPodGroupBasicSchedulingPolicy {}
+export interface WorkloadPodGroupGangSchedulingPolicy {
+  readonly minCount?: number;
+}
+export interface TopologyConstraint {
+  readonly key: string;
+}
+export interface WorkloadPodGroupSingleDisruptionMode {}
+export interface WorkloadPodGroupAllDisruptionMode {}
 export interface ServiceBackendPort {
   readonly name?: string;
   readonly number?: number;
@@ -2748,6 +2850,7 @@ export interface ExactDeviceRequest {
   readonly adminAccess?: boolean;
   readonly tolerations?: readonly DeviceToleration[];
   readonly capacity?: CapacityRequirements;
+  readonly derivedAttributes?: readonly DeviceDerivedAttribute[];
 }
 export interface DeviceSubRequest {
   readonly name: string;
@@ -2757,6 +2860,7 @@ export interface DeviceSubRequest {
   readonly count?: number;
   readonly tolerations?: readonly DeviceToleration[];
   readonly capacity?: CapacityRequirements;
+  readonly derivedAttributes?: readonly DeviceDerivedAttribute[];
 }
 export interface DeviceRequestAllocationResult {
   readonly request: string;
@@ -2769,6 +2873,7 @@ export interface DeviceRequestAllocationResult {
   readonly bindingFailureConditions?: readonly string[];
   readonly shareID?: string;
   readonly consumedCapacity?: Readonly<Record<string, string>>;
+  readonly skipNodeOperations?: readonly ("NodePrepareResources" | "NodeUnprepareResources" | "*")[];
 }
 export interface DeviceAllocationConfiguration {
   readonly source: "FromClass" | "FromClaim";
@@ -2784,6 +2889,15 @@ export interface CapacityRequestPolicy {
   readonly default: string | null;
   readonly validValues?: readonly string[];
   readonly validRange?: CapacityRequestPolicyRange;
+}
+export interface NodeAllocatableMapping {
+  readonly capacityKey?: string;
+  readonly capacityMultiplier?: string;
+  readonly deviceMultiplier?: string;
+}
+export interface NodeAllocatableOverhead {
+  readonly perPod?: string;
+  readonly perContainer?: string;
 }
 export interface UserSubject {
   readonly name: string;
@@ -2831,6 +2945,7 @@ export interface ServiceAccountTokenProjection {
   readonly audience?: string;
   readonly expirationSeconds: number;
   readonly path: string;
+  readonly user?: number;
 }
 export interface ClusterTrustBundleProjection {
   readonly name?: string;
@@ -2838,6 +2953,7 @@ export interface ClusterTrustBundleProjection {
   readonly labelSelector?: LabelSelector;
   readonly optional?: boolean;
   readonly path: string;
+  readonly user?: number;
 }
 export interface PodCertificateProjection {
   readonly signerName: string;
@@ -2847,6 +2963,7 @@ export interface PodCertificateProjection {
   readonly keyPath?: string;
   readonly certificateChainPath?: string;
   readonly userAnnotations?: Readonly<Record<string, string>>;
+  readonly user?: number;
 }
 export interface ConfigMapKeySelector {
   readonly name?: string;
@@ -2901,6 +3018,10 @@ export interface DeviceToleration {
 }
 export interface CapacityRequirements {
   readonly requests?: Readonly<Record<string, string>>;
+}
+export interface DeviceDerivedAttribute {
+  readonly name: string;
+  readonly expression: string;
 }
 export interface CapacityRequestPolicyRange {
   readonly min: string;

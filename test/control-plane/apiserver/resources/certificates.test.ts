@@ -1,9 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { builtinRows, type Strategy, type WriteContext } from "../../../../src/control-plane/apiserver/resources/index.ts";
-import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { type KubeObject, LATEST_RELEASE } from "../../../../src/kube/meta/index.ts";
 
 const context: WriteContext = {
   user: { name: "jane", uid: "", groups: ["dev", "system:authenticated"], extra: new Map([["k", ["v"]]]) },
+  release: LATEST_RELEASE,
   namespace: "",
   nowMs: Date.parse("2026-01-02T03:04:05.678Z"),
   dryRun: false,

@@ -16,7 +16,7 @@ test("a pod's status loses the fields of gates that are off, and keeps the rest"
     status: {
       ...pod.status,
       containerStatuses: [{ name: "c", image: "x", imageID: "", ready: false, restartCount: 0, volumeMounts }],
-      nodeAllocatableResourceClaimStatuses: [{ resourceClaimName: "x", containers: ["c"], resources: { cpu: "1" } }],
+      nodeAllocatableResourceClaimStatuses: [{ resourceClaimName: "x", containers: ["c"] }],
     },
   });
   expect([status?.nodeAllocatableResourceClaimStatuses, status?.containerStatuses?.[0]?.volumeMounts]).toEqual([undefined, [mount]]);

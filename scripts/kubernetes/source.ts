@@ -1,9 +1,7 @@
 // Reads from a checkout of Kubernetes what the generators need: facts only, no descriptions.
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parse as parseYaml } from "yaml";
 
 /** What Go's tags and markers say about a field. */
 interface GoFacts {
@@ -33,7 +31,7 @@ export interface Schema {
   readonly "x-kubernetes-map-type"?: string;
   readonly "x-kubernetes-unions"?: readonly { readonly discriminator?: string; readonly "fields-to-discriminateBy": object }[];
 }
-interface Source {
+export interface Source {
   readonly fields: Record<string, Readonly<Record<string, Field>>>;
   readonly openapi: Readonly<Record<string, Schema>>;
   readonly objects: readonly { readonly kind: string; readonly apiVersion: string }[];
@@ -48,13 +46,13 @@ const ENUM = /^\/\/ \+enum\n(?:\/\/.*\n)*type (\w+) string$/gm;
 const GATES = /^\t\/\/ ?\+featureGate=(.*)$/;
 const DEFAULT = /^\t\/\/ \+default=(.*)$/;
 
-const OPENAPI = "api/openapi-spec/swagger.json";
+const OPENAPI = "api/openapi-spec/v3";
 /** One object of each kind, with every field set. */
 const OBJECTS = `${MODULES}/api/testdata/HEAD`;
 
 const HELP = `It needs a checkout of Kubernetes, of the release to move to:
-  git clone --depth 1 --branch v1.37.0 https://github.com/kubernetes/kubernetes
-  node scripts/${basename(process.argv[1] ?? "")} kubernetes`;
+  git clone --depth 1 --branch TAG https://github.com/kubernetes/kubernetes
+  npm run kubernetes -- kubernetes`;
 function fail(why: string): never {
   console.error(`${why}\n${HELP}`);
   process.exit(2);
@@ -132,13 +130,13 @@ function readStructs(sources: readonly string[]) {
 
 const MESSAGE = /^message (\w+) \{\n([\s\S]*?)^\}/gm;
 const PROTO_FIELD = /^ {2}(?:(optional|repeated) )?(map<\w+, ?[\w.]+>|[\w.]+) (\w+) = (\d+);/gm;
-/** Packages that only tests of Kubernetes use. */
-const TEST_PACKAGES = /\/apis\/(?:example2?|testapigroup)\//;
+/** Only Kubernetes' tests use the first of these packages, and the metrics APIs belong to aggregated servers. */
+const OTHER_PACKAGES = /\/apis\/(?:example2?|testapigroup)\/|\/k8s\.io\/metrics\//;
 /** The fields of all messages that Kubernetes generates from its types. */
-export function readFields(checkout: string): Source["fields"] {
+function readFields(checkout: string): Source["fields"] {
   requireParts(checkout, [MODULES]);
   const fields: Source["fields"] = {};
-  for (const file of filesIn(join(checkout, MODULES), "generated.proto").filter((f) => !TEST_PACKAGES.test(f))) {
+  for (const file of filesIn(join(checkout, MODULES), "generated.proto").filter((f) => !OTHER_PACKAGES.test(f))) {
     const proto = readFileSync(file, "utf8");
     const structs = readStructs(sourcesIn(dirname(file)));
     const name = /^package ([\w.]+);/m.exec(proto)?.[1] ?? fail(`${file} names no package.`);
@@ -154,37 +152,38 @@ export function readFields(checkout: string): Source["fields"] {
 }
 
 const readJson = <T>(file: string): T => JSON.parse(readFileSync(file, "utf8"));
-function readCheckout(folder: string): Source {
-  requireParts(folder, [OBJECTS]);
+export const readText = (checkout: string, file: string): string => readFileSync(join(requireParts(checkout, [file]), file), "utf8");
+export const readYaml = <T>(checkout: string, file: string): T => parseYaml(readText(checkout, file));
+
+/** Only stable versions are served, so the gates and the new fields of the others do not matter. */
+export const isStable = (message: string): boolean => /\.v\d+\.\w+$/.test(message);
+
+const DISCOVERY = "api/discovery";
+const STABLE_RESOURCE_LIST = /__v\d+\.json$/;
+interface ResourceList {
+  readonly groupVersion: string;
+  readonly resources: readonly { readonly name: string }[];
+}
+/** Reads the resources and subresources of all stable versions. A path has the form `group/version/name`. */
+export function readStableResources(checkout: string): readonly { readonly path: string }[] {
+  const files = filesIn(join(requireParts(checkout, [DISCOVERY]), DISCOVERY), ".json").filter((file) => STABLE_RESOURCE_LIST.test(file));
+  return files
+    .map(readJson<ResourceList>)
+    .flatMap(({ groupVersion, resources }) =>
+      resources.map(({ name }) => ({ path: `${groupVersion.includes("/") ? "" : "/"}${groupVersion}/${name}` })),
+    );
+}
+
+/** Reads the fields of all messages, OpenAPI's definitions, and an object of each kind with every field set. */
+export function readSource(checkout: string): Source {
+  requireParts(checkout, [OPENAPI, OBJECTS]);
+  const documents = filesIn(join(checkout, OPENAPI), ".json").map(readJson<{ components?: { schemas?: Source["openapi"] } }>);
+  const definitions = documents.flatMap(({ components }) => Object.entries(components?.schemas ?? {}));
   return {
-    fields: readFields(folder),
-    openapi: readJson<{ definitions: Source["openapi"] }>(join(folder, OPENAPI)).definitions,
-    objects: filesIn(join(folder, OBJECTS), ".json").map(readJson<Source["objects"][number]>),
+    fields: readFields(checkout),
+    openapi: Object.fromEntries(definitions.toSorted(([a], [b]) => (a < b ? -1 : 1))),
+    objects: filesIn(join(checkout, OBJECTS), ".json")
+      .toSorted()
+      .map(readJson<Source["objects"][number]>),
   };
-}
-
-/** The same, already extracted: kubernetes-fields-*.json, kubernetes-openapi-*.json.gz and kubernetes-golden-*.tar.gz. */
-function readFacts(folder: string): Source {
-  const named = (start: string): string => {
-    const file = readdirSync(folder).find((name) => name.startsWith(start));
-    return file === undefined ? fail(`${folder} is no checkout of Kubernetes: it has no ${OPENAPI}.`) : resolve(folder, file);
-  };
-  const [fields, openapi, archive] = [named("kubernetes-fields-"), named("kubernetes-openapi-"), named("kubernetes-golden-")];
-  const unpacked = mkdtempSync(join(tmpdir(), "golden-"));
-  try {
-    execFileSync("tar", ["xzf", archive, "-C", unpacked]);
-    return {
-      fields: readJson(fields),
-      openapi: JSON.parse(gunzipSync(readFileSync(openapi)).toString()).definitions,
-      objects: filesIn(unpacked, ".json").map(readJson<Source["objects"][number]>),
-    };
-  } finally {
-    rmSync(unpacked, { recursive: true });
-  }
-}
-
-/** Fields of all messages, OpenAPI's definitions, and an object of each kind with every field set. Says what is missing, and ends. */
-export function readSource(argument: string | undefined): Source {
-  const folder = requireParts(argument, []);
-  return existsSync(join(folder, OPENAPI)) ? readCheckout(folder) : readFacts(folder);
 }
