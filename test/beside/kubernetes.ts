@@ -21,11 +21,6 @@ const LOOPBACK = "127.0.0.1";
 const ADVERTISED = "192.0.2.1";
 /** Ends the program when its own input ends: so it never outlives the player, whatever becomes of that. */
 const WITH_PLAYER = '"$@" </dev/null & while read -r _; do :; done; kill -9 $!; wait $! 2>/dev/null';
-/**
- * This gate is on by default from 1.35, and Trimast behaves accordingly. Without it, a Recreate rollout can stall: if a failed pod
- * remains, nothing wakes the controller when the last terminating pod is gone.
- */
-const GATES = { "feature-gates": "DeploymentReplicaSetTerminatingReplicas=true" };
 const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 
 /** A control plane of Kubernetes' own programs, all on loopback, with hollow nodes. Its logs go with it. */
@@ -53,16 +48,35 @@ export async function startKubernetes(programs: string, { hasLateWatches = false
   }
 }
 
-/** Runs `use` against etcd and kube-apiserver alone. */
-export async function withKubeApiserver<T>(programs: string, use: (transport: Transport) => Promise<T>): Promise<T> {
+export interface KubeApiserver {
+  /** The path of the administrator's kubeconfig. */
+  readonly kubeconfig: string;
+  readonly transport: Transport;
+  stop(): Promise<void>;
+}
+
+/** Starts etcd and kube-apiserver without nodes, and with `hasControllers` also kube-controller-manager and kube-scheduler. */
+export async function startKubeApiserver(programs: string, { hasControllers = false } = {}): Promise<KubeApiserver> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-beside-"));
   const running = new Programs(programs, directory);
   try {
-    const { client, transport } = await startApi(running, directory, {});
-    return await use(transport).finally(() => client.close());
-  } finally {
+    const { client, transport, files } = await startApi(running, directory, {});
+    if (hasControllers) await startLoops(running, files);
+    const stop = (): Promise<void> => {
+      client.close();
+      return running.stop();
+    };
+    return { kubeconfig: files.kubeconfig, transport, stop };
+  } catch (error) {
     await running.stop();
+    throw error;
   }
+}
+
+/** Runs `use` against etcd and kube-apiserver alone. */
+export async function withKubeApiserver<T>(programs: string, use: (transport: Transport) => Promise<T>): Promise<T> {
+  const { transport, stop } = await startKubeApiserver(programs);
+  return use(transport).finally(stop);
 }
 
 class Programs {
@@ -108,7 +122,6 @@ async function startApi(running: Programs, directory: string, { hasLateWatches =
   const member = { name: "e1", dataDir: join(directory, "etcd"), endpoint: storeUrl, peerUrl: `http://${LOOPBACK}:${peers}` };
   running.run("etcd", [...memberFlags(member), ...clusterFlag([member]), "--unsafe-no-fsync=true"]);
   running.start("kube-apiserver", {
-    ...GATES,
     "etcd-servers": storeUrl,
     "bind-address": LOOPBACK,
     "secure-port": api,
@@ -149,7 +162,6 @@ async function startLoops(
     "kube-controller-manager",
     {
       ...common,
-      ...GATES,
       "secure-port": controllers,
       "service-account-private-key-file": tokens,
       "root-ca-file": ca,

@@ -12,8 +12,6 @@ export interface Event extends ApiObject {
   readonly series?: { readonly count: number };
   readonly involvedObject: { readonly kind: string; readonly name: string };
 }
-/** One distribution's builds add it to every namespace. */
-const OF_A_DISTRIBUTION = "openshift-service-ca.crt";
 const SILENT = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 
 /** What a control plane has, followed by watches: names that are gone are remembered, since events still speak of them. */
@@ -59,7 +57,7 @@ export class Observer {
     return this.#informers
       .of(resourceOf(kind))
       .lister.list()
-      .filter((object) => isOf(object, namespace) && object.metadata.name !== OF_A_DISTRIBUTION);
+      .filter((object) => isOf(object, namespace));
   }
   events(namespace: string): readonly Event[] {
     return [...this.#events.values()].filter((event) => isOf(event, namespace) || event.involvedObject.name.startsWith(namespace));

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import type { ClientsView } from "../../src/faults/conduct/index.ts";
 import { FAULT_KINDS, type FaultView, getFaultDefinition } from "../../src/faults/table/index.ts";
 import { PROGRAM } from "../kit/api.ts";
-import { clientProgram } from "../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { doneInProcess, runInProcess } from "../kit/in-process.ts";
 import { missingProgram, missingUnless } from "../kit/missing.ts";
@@ -14,7 +14,7 @@ import { until } from "../kit/until.ts";
 
 /** `trimast fault` and `trimast clients` on real masters, with real clients. */
 
-const KUBECTL = clientProgram("kubectl", "1.35") ?? "";
+const KUBECTL = clientProgram("kubectl", NEWEST_CLIENT) ?? "";
 const at = new Workshop();
 const D = ["--data-dir", "d"] as const;
 const trimast = (line: string): Promise<string> => at.done(...line.split(" "), ...D);

@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestApi } from "../kit/api.ts";
-import { type ClientVersion, clientProgram, runClient } from "../kit/clients.ts";
+import { type ClientVersion, clientProgram, NEWEST_CLIENT, runClient } from "../kit/clients.ts";
 import { missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 
 /** The oldest and the newest real clients, against three masters. */
-const VERSIONS: readonly ClientVersion[] = ["1.27", "1.35"];
+const VERSIONS: readonly ClientVersion[] = ["1.27", NEWEST_CLIENT];
 const CLIENT_MS_MAX = 120_000;
 
 const CHART = {

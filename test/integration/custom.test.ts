@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestApi } from "../kit/api.ts";
-import { clientProgram } from "../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { until } from "../kit/until.ts";
 
 /** Custom kinds as people use them: a real kubectl, three masters, one of which dies in between. */
-const kubectl = clientProgram("kubectl", "1.35") ?? clientProgram("kubectl", "1.27");
+const kubectl = clientProgram("kubectl", NEWEST_CLIENT) ?? clientProgram("kubectl", "1.27");
 const CLIENT_MS_MAX = 120_000;
 
 const DEFINITION = `apiVersion: apiextensions.k8s.io/v1

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { clientProgram } from "../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { has } from "../kit/etcd.ts";
 import { missingLinux, missingProgram, missingUnless } from "../kit/missing.ts";
@@ -18,7 +18,7 @@ const BROUGHT = resolve(".clients/control-plane/bin");
 const PROGRAMS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const;
 const programOf = (name: string): string => (existsSync(resolve(BROUGHT, name)) ? resolve(BROUGHT, name) : name);
 const UTILITY = has("etcdutl", ["version"]) ? "etcdutl" : "etcdctl";
-const KUBECTL = clientProgram("kubectl", "1.35") ?? "kubectl";
+const KUBECTL = clientProgram("kubectl", NEWEST_CLIENT) ?? "kubectl";
 const missing =
   // Other systems give loopback one address.
   missingLinux() ??

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestApi } from "../kit/api.ts";
 import { JANES_REQUEST } from "../kit/certificates.ts";
-import { type ClientVersion, clientProgram, runClient } from "../kit/clients.ts";
+import { type ClientVersion, clientProgram, NEWEST_CLIENT, runClient } from "../kit/clients.ts";
 import { missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { until } from "../kit/until.ts";
 
 /** What people wait for with kubectl and helm: rollouts, releases, drains, jobs. The pods are hollow nodes'. */
-const VERSIONS: readonly ClientVersion[] = ["1.27", "1.35"];
+const VERSIONS: readonly ClientVersion[] = ["1.27", NEWEST_CLIENT];
 const CLIENT_MS_MAX = 150_000;
 /** Many steps, each of which may take its time. */
 const TEST_MS_MAX = 600_000;
@@ -105,7 +105,7 @@ describe.each(VERSIONS)("clients of Kubernetes %s wait for", (version) => {
   );
 });
 
-const newest = clientProgram("kubectl", "1.35") ?? clientProgram("kubectl", "1.27");
+const newest = clientProgram("kubectl", NEWEST_CLIENT) ?? clientProgram("kubectl", "1.27");
 test.skipIf(lacks(missingUnless(newest, "kubectl")))(
   newest ? "a request for a certificate is signed once it is approved" : "no certificate: there is no kubectl",
   async () => {

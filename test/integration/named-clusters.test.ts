@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { clientProgram, runClient } from "../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT, runClient } from "../kit/clients.ts";
 import { type Ended, Workshop } from "../kit/command-line.ts";
 import { missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 
-const KUBECTL = clientProgram("kubectl", "1.35");
+const KUBECTL = clientProgram("kubectl", NEWEST_CLIENT);
 const KUBECTL_MS_MAX = 60_000;
 /** Enough for an API. */
 const SMALL = ["--masters", "1", "--roles", "store,apiserver", "--detach"] as const;

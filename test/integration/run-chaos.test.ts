@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { PROGRAM } from "../kit/api.ts";
-import { clientProgram } from "../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { missingLinux, missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
@@ -10,7 +10,7 @@ import { lacks } from "../kit/needs.ts";
 const at = new Workshop();
 afterAll(() => at.close());
 
-const KUBECTL = clientProgram("kubectl", "1.35");
+const KUBECTL = clientProgram("kubectl", NEWEST_CLIENT);
 const PRELUDE = `set -e; trimast() { "${process.execPath}" "${PROGRAM}" "$@"; }; kubectl() { command "${KUBECTL}" "$@"; }; cd "$TRIMAST_DATA_DIR"`;
 /** A suspended run cannot record the script's own faults. Without its socket, the commands do not wait for it. */
 const HOLD_RUN = "kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT; rm run/chaos/control.sock";

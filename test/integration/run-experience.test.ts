@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import type { ChaosJson } from "../../src/cli/chaos/json.ts";
-import { clientProgram } from "../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { IS_LONG_RUN } from "../kit/long.ts";
 import { missingLinux, missingUnless } from "../kit/missing.ts";
@@ -12,7 +12,7 @@ const at = new Workshop();
 afterAll(() => at.close());
 
 const CLIENT = [process.execPath, join(import.meta.dirname, "logging-client.mjs")];
-const KUBECTL = clientProgram("kubectl", "1.35");
+const KUBECTL = clientProgram("kubectl", NEWEST_CLIENT);
 const STORE = ["--roles", "store", "--until-covered"];
 
 async function run(flags: readonly string[], command: readonly string[]) {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { watchForDirectoryRemoval } from "../../src/cluster/directory/index.ts";
 import { PROGRAM } from "../kit/api.ts";
-import { clientProgram } from "../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { missingLinux, missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
@@ -19,7 +19,7 @@ afterAll(async () => {
 });
 
 const TRIMAST = `"${process.execPath}" "${PROGRAM}"`;
-const KUBECTL = clientProgram("kubectl", "1.35");
+const KUBECTL = clientProgram("kubectl", NEWEST_CLIENT);
 const SMALL = ["--masters", "1", "--roles", "store"];
 
 /** A temporary directory for one command. Every process that descends from the command has its name in the environment. */

@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { startCluster, type TestCluster } from "../../src/testing/cluster/index.ts";
 import { TestApi } from "../kit/api.ts";
-import { type ClientVersion, clientProgram } from "../kit/clients.ts";
+import { type ClientVersion, clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { type FakeNode, registerFakeNode, startFakeNode } from "../kit/fake-node.ts";
 import { missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
@@ -74,7 +74,7 @@ function begin(
   return { child, done, out: () => text(out), err: () => text(err) };
 }
 
-describe.each(["1.27", "1.35"] as const)("kubectl %s", (version: ClientVersion) => {
+describe.each(["1.27", NEWEST_CLIENT] as const)("kubectl %s", (version: ClientVersion) => {
   const program = clientProgram("kubectl", version);
   const k = (...args: readonly string[]): Promise<Run> => begin(program ?? "", args).done;
   const fed = (input: string | Buffer, ...args: readonly string[]): Promise<Run> => begin(program ?? "", args, input).done;
@@ -460,10 +460,10 @@ describe("hollow nodes", () => {
   });
   afterAll(() => api?.stop());
 
-  test.skipIf(lacks(missingUnless(clientProgram("kubectl", "1.35"), "kubectl")))(
+  test.skipIf(lacks(missingUnless(clientProgram("kubectl", NEWEST_CLIENT), "kubectl")))(
     "say in logs and commands that they are hollow",
     async () => {
-      const program = clientProgram("kubectl", "1.35") ?? "";
+      const program = clientProgram("kubectl", NEWEST_CLIENT) ?? "";
       const config = { ...process.env, KUBECONFIG: api.kubeconfig };
       const k = (...args: readonly string[]): Promise<Run> => begin(program, args, undefined, config).done;
       // The controllers make it; without it nobody may make a pod.

@@ -4,7 +4,8 @@ import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { STARTED_MS_MAX } from "./etcd.ts";
 
-export type ClientVersion = "1.27" | "1.35";
+export const NEWEST_CLIENT = "1.37";
+export type ClientVersion = "1.27" | typeof NEWEST_CLIENT;
 
 /** A real client of that version: KUBECTL or HELM, one that scripts/clients.ts brought, one on the path; undefined when there is none. */
 export function clientProgram(name: "kubectl" | "helm", version: ClientVersion): string | undefined {

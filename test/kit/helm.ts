@@ -2,12 +2,12 @@ import { execFile, execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { type ClientVersion, clientProgram } from "./clients.ts";
+import { type ClientVersion, clientProgram, NEWEST_CLIENT } from "./clients.ts";
 import { STARTED_MS_MAX } from "./etcd.ts";
 
 const HELM_MS_MAX = 240_000;
 /** What scripts/clients.ts brings: helm 3 came with the older, helm 4 with the newer. */
-const BROUGHT: Readonly<Record<3 | 4, ClientVersion>> = { 3: "1.27", 4: "1.35" };
+const BROUGHT: Readonly<Record<3 | 4, ClientVersion>> = { 3: "1.27", 4: NEWEST_CLIENT };
 
 interface Run {
   readonly code: number;

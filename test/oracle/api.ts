@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type ClientVersion, clientProgram } from "../kit/clients.ts";
+import { promisify } from "node:util";
+import { type ClientVersion, clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { type Missing, missingProgram, missingUnless } from "../kit/missing.ts";
 import { DIFFERENCES, PLAYER, SCENARIOS } from "./paths.ts";
 
@@ -26,11 +27,16 @@ export interface ApiOutcome {
   readonly report: string;
 }
 
-/** The kubectl that a folder was recorded with; any other words some things otherwise. */
-const RECORDED_WITH: Partial<Record<ApiFolder, ClientVersion>> = { crd: "1.35", kubectl: "1.35", "kubectl-1.27": "1.27", node: "1.35" };
+/** Each release of kubectl words some things differently, so a folder needs the one that it was recorded with. `node` accepts the newest. */
+const RECORDED_WITH: Partial<Record<ApiFolder, ClientVersion>> = {
+  crd: NEWEST_CLIENT,
+  kubectl: NEWEST_CLIENT,
+  "kubectl-1.27": "1.27",
+  node: NEWEST_CLIENT,
+};
 function kubectlFor(folder: ApiFolder): string | undefined {
   const version = RECORDED_WITH[folder];
-  return version === undefined ? (clientProgram("kubectl", "1.35") ?? "kubectl") : clientProgram("kubectl", version);
+  return version === undefined ? (clientProgram("kubectl", NEWEST_CLIENT) ?? "kubectl") : clientProgram("kubectl", version);
 }
 
 export function missingForApi(folder: ApiFolder): Missing {
@@ -75,4 +81,10 @@ export function playApi(
       });
     });
   });
+}
+
+/** Replaces the recorded responses in a file by those of this server. */
+export async function recordApi(folder: ApiFolder, file: string, kubeconfig: string): Promise<void> {
+  const args = ["record", "--kubeconfig", kubeconfig, "--kubectl", kubectlFor(folder) ?? "kubectl", join(SCENARIOS, folder, file)];
+  await promisify(execFile)(process.execPath, [PLAYER, ...args]);
 }

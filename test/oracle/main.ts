@@ -1,25 +1,29 @@
 import "../kit/home.ts";
 
+import { resolve } from "node:path";
 import { TestCluster } from "../kit/masters.ts";
 import { missingNewEtcdctl } from "../kit/missing.ts";
-import { API_FOLDERS, type ApiFolder, apiFiles, LOOPS_FOLDER, NODE_FOLDER, playApi } from "./api.ts";
+import { API_FOLDERS, type ApiFolder, apiFiles, LOOPS_FOLDER, NODE_FOLDER, playApi, recordApi } from "./api.ts";
 import { etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.ts";
-import { missingForFolder, startSubject } from "./subjects.ts";
+import { hasOnlyLoopback, missingForRecording, RECORDABLE_FOLDERS, rerunOnLoopback } from "./record.ts";
+import { missingForFolder, startSubject, startUpstreamSubject } from "./subjects.ts";
 
 const FOLDERS: readonly string[] = ["etcd", ...API_FOLDERS, LOOPS_FOLDER, NODE_FOLDER];
 
 /**
  * `npm run oracle` plays every file against fresh masters, the store's against one and against three. `-- etcd|http|corpus|crd|kubectl|kubectl-1.27|loops|node
- * ... [TEXT...]`: those of some folders, whose names contain a TEXT.
+ * ... [TEXT...]`: those of some folders, whose names contain a TEXT. With `--record`, the programs in $PEERS respond instead, and the files are rewritten.
  */
 async function main(): Promise<number> {
   const named = new Set(process.argv.slice(2));
+  const isRecording = named.delete("--record");
   const folders = FOLDERS.filter((folder) => named.has(folder));
   const wanted = [...named].filter((a) => !folders.includes(a));
   if (folders.length === 0 && wanted.length > 0) {
-    console.error(`no such folder: ${wanted[0]}. usage: npm run oracle [-- ${FOLDERS.join("|")} ... [TEXT...]]`);
+    console.error(`no such folder: ${wanted[0]}. usage: npm run oracle [-- [--record] ${FOLDERS.join("|")} ... [TEXT...]]`);
     return 2;
   }
+  if (isRecording) return record(folders.length === 0 ? RECORDABLE_FOLDERS : (folders as ApiFolder[]), wanted);
   let failed = 0;
   for (const folder of folders.length === 0 ? FOLDERS : folders)
     failed += folder === "etcd" ? await etcdFolder(wanted) : await apiFolder(folder as ApiFolder, wanted);
@@ -61,6 +65,27 @@ async function apiFolder(folder: ApiFolder, wanted: readonly string[]): Promise<
   });
   console.log(`${folder}: ${total.passed} passed, ${total.failed} failed, ${total.allowed} differ as allowed`);
   return total.failed;
+}
+
+async function record(folders: readonly ApiFolder[], wanted: readonly string[]): Promise<number> {
+  if (!process.env["PEERS"] || folders.some((folder) => !RECORDABLE_FOLDERS.includes(folder))) {
+    console.error(`usage: PEERS=FOLDER npm run oracle -- --record [${RECORDABLE_FOLDERS.join("|")} ... [TEXT...]]`);
+    return 2;
+  }
+  const peers = resolve(process.env["PEERS"]);
+  const why = folders.map((folder) => missingForRecording(folder, peers)).find((reason) => reason !== undefined);
+  if (why !== undefined) return cannot(why);
+  if (!hasOnlyLoopback()) return rerunOnLoopback();
+  for (const folder of folders) {
+    const subject = await startUpstreamSubject(folder, peers);
+    await stopping(subject, async () => {
+      for (const file of chosen(apiFiles(folder), wanted)) {
+        await recordApi(folder, file, subject.kubeconfig);
+        console.log(`recorded ${folder}/${file}`);
+      }
+    });
+  }
+  return 0;
 }
 
 /** Ends what runs for the work, also when the work is interrupted. */

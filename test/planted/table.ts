@@ -1,7 +1,7 @@
 // Lists the sample programs that have a planted bug, each with the scenario in which `trimast try` must find it.
 import { resolve } from "node:path";
 import type { FAMILIES } from "../../src/faults/search/index.ts";
-import { clientProgram } from "../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 
 export interface Planted {
   /** The family of plans that must find its bug. */
@@ -13,7 +13,7 @@ export interface Planted {
 }
 
 // The steps run thousands of times. With --raw, kubectl skips discovery, which is most of its work.
-const KUBECTL = `'${clientProgram("kubectl", "1.35") ?? "kubectl"}'`;
+const KUBECTL = `'${clientProgram("kubectl", NEWEST_CLIENT) ?? "kubectl"}'`;
 const send = (object: object, args: string): string => `echo '${JSON.stringify(object)}' | ${KUBECTL} ${args} -f -`;
 
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";

@@ -10,7 +10,7 @@ import { utf8 } from "../../../src/lib/base/index.ts";
 import { createNodeClock } from "../../../src/lib/host/node/index.ts";
 import { putRequest, rangeRequest } from "../../../src/store/etcd/api/index.ts";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
-import { clientProgram } from "../../kit/clients.ts";
+import { clientProgram, NEWEST_CLIENT } from "../../kit/clients.ts";
 import { wait } from "../clients.ts";
 import type { Patient, Subject } from "./subject.ts";
 
@@ -124,7 +124,7 @@ async function ownApiClient(session: Session): Promise<void> {
 let kubectl: string | undefined;
 /** The search runs kubectl synchronously, which would stall all clients in this process if it were repeated during a fault. */
 const findKubectl = (): string | undefined => {
-  kubectl ??= clientProgram("kubectl", "1.35");
+  kubectl ??= clientProgram("kubectl", NEWEST_CLIENT);
   return kubectl;
 };
 

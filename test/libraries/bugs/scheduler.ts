@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { runInFolder, withFolder } from "../services.ts";
 import type { BugsOptions } from "./run.ts";
 
-const PROGRAMS = `PATH="$PATH:${resolve(".clients/control-plane/bin")}:${resolve(".clients/1.35")}";`;
+const PROGRAMS = `PATH="$PATH:${resolve(".clients/control-plane/bin")}:${resolve(".clients/1.37")}";`;
 const NODE = {
   apiVersion: "v1",
   kind: "Node",

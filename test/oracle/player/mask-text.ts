@@ -54,7 +54,8 @@ const INCIDENTAL: readonly Rule[] = [
   [/Syntax error: [^\n|]*/g, "Syntax error: <words>"],
   [/runtime error: [^"\n]*/g, "runtime error: <words>"],
   [/(GitCommit|GoVersion|BuildDate|Platform|GitTreeState):"[^"]*"/g, '$1:"<fact>"'],
-  [/\bv1\.36\.\d+([+-][\w.]+)*/g, "v1.36.x"],
+  // The patch number and build of a server are masked. Older releases appear only as fixed values of the scenarios.
+  [/\b(v1\.(?:3[6-9]|[4-9]\d))\.\d+([+-][\w.]+)*/g, "$1.x"],
 ];
 const RULES = [...VARYING, ...INCIDENTAL];
 
