@@ -65,6 +65,8 @@ export const RESOURCES = {
     "certificatesigningrequests",
     "CertificateSigningRequest",
   ),
+  clusterTrustBundles: cluster("certificates.k8s.io")<k.ClusterTrustBundle>("clustertrustbundles", "ClusterTrustBundle"),
+  podCertificateRequests: namespaced("certificates.k8s.io")<k.PodCertificateRequest>("podcertificaterequests", "PodCertificateRequest"),
 
   ingressClasses: networkingCluster<k.IngressClass>("ingressclasses", "IngressClass"),
   ingresses: networking<k.Ingress>("ingresses", "Ingress"),
@@ -111,12 +113,18 @@ export const RESOURCES = {
   endpointSlices: namespaced("discovery.k8s.io")<k.EndpointSlice>("endpointslices", "EndpointSlice"),
 
   deviceClasses: devicesCluster<k.DeviceClass>("deviceclasses", "DeviceClass"),
+  deviceTaintRules: devicesCluster<k.DeviceTaintRule>("devicetaintrules", "DeviceTaintRule"),
   resourceClaims: devices<k.ResourceClaim>("resourceclaims", "ResourceClaim"),
   resourceClaimTemplates: devices<k.ResourceClaimTemplate>("resourceclaimtemplates", "ResourceClaimTemplate"),
   resourceSlices: devicesCluster<k.ResourceSlice>("resourceslices", "ResourceSlice"),
 
   flowSchemas: flowControl<k.FlowSchema>("flowschemas", "FlowSchema"),
   priorityLevelConfigurations: flowControl<k.PriorityLevelConfiguration>("prioritylevelconfigurations", "PriorityLevelConfiguration"),
+
+  storageVersionMigrations: cluster("storagemigration.k8s.io")<k.StorageVersionMigration>(
+    "storageversionmigrations",
+    "StorageVersionMigration",
+  ),
 } as const satisfies Record<string, Resource>;
 
 /** Built-in resources that nothing stores: a request is answered, and that is all. */

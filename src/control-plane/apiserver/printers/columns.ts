@@ -18,6 +18,7 @@ export const integer = (name: string, cell: Cell): CellColumn => column(name, ce
 export const boolean = (name: string, cell: Cell): CellColumn => column(name, cell, { type: "boolean" });
 /** Only shown with -o wide. */
 export const wide = (name: string, cell: Cell): CellColumn => column(name, cell, { priority: 1 });
+export const wideBoolean = (name: string, cell: Cell): CellColumn => column(name, cell, { priority: 1, type: "boolean" });
 export const wideName = (name: string, cell: Cell): CellColumn => column(name, cell, { priority: 1, format: "name" });
 export const named = (name: string, cell: Cell): CellColumn => column(name, cell, { format: "name" });
 
@@ -30,7 +31,7 @@ export const AGE = column("Age", (o, now) => ageOf(o.metadata.creationTimestamp,
   description: "Time since the object was created.",
 });
 /** The zero time is printed too. */
-const CREATED_AT = column("Created At", (o) => o.metadata.creationTimestamp || "0001-01-01T00:00:00Z", {
+export const CREATED_AT = column("Created At", (o) => o.metadata.creationTimestamp || "0001-01-01T00:00:00Z", {
   type: "date",
   description: "When the object was created.",
 });

@@ -1,8 +1,8 @@
 import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
 import { pushAll } from "../../../lib/base/index.ts";
-import { at, count, int, list, NONE, ofType, text, UNSET } from "./cells.ts";
-import { AGE, boolean, integer, NAME, NAME_AND_AGE, nameOf, PLAIN_NAME, string, table, wide } from "./columns.ts";
-import { humanDuration } from "./duration.ts";
+import { at, count, int, labels, list, NONE, ofType, strings, text, UNSET } from "./cells.ts";
+import { AGE, boolean, CREATED_AT, integer, NAME, NAME_AND_AGE, nameOf, PLAIN_NAME, string, table, wide, wideBoolean } from "./columns.ts";
+import { ageOf, humanDuration } from "./duration.ts";
 import type { Printer, PrinterTable } from "./types.ts";
 
 const orNotApplicable = (value: Json | undefined): string => (value === undefined || value === null ? "N/A" : String(value));
@@ -110,6 +110,23 @@ function claimState(o: KubeObject): string {
   return states.join(",");
 }
 
+const specField = (title: string, ...path: readonly string[]) => string(title, (o) => text(at(o, "spec", ...path)));
+/** Returns the type of the last true condition among `types`. */
+function findState(o: KubeObject, types: readonly string[]): Json | undefined {
+  const conditions = list(at(o, "status", "conditions"));
+  return conditions.findLast((condition) => condition["status"] === "True" && types.includes(text(condition["type"])))?.["type"];
+}
+function migratedResource(o: KubeObject): string {
+  const group = text(at(o, "spec", "resource", "group"));
+  return text(at(o, "spec", "resource", "resource")) + (group === "" ? "" : `.${group}`);
+}
+const servedVersions = (o: KubeObject): string =>
+  list(at(o, "spec", "versions"))
+    .filter((version) => version["served"] === true)
+    .map((version) => text(version["name"]) + (version["storage"] === true ? "(storage)" : ""))
+    .sort()
+    .join(",");
+
 export const SCALE: Printer = table(
   PLAIN_NAME,
   integer("Desired", (o) => int(at(o, "spec", "replicas"))),
@@ -134,6 +151,34 @@ export const CONTROL = {
     string("Requestor", (o) => text(at(o, "spec", "username"))),
     string("RequestedDuration", requestedDuration),
     string("Condition", signingState),
+  ),
+  clusterTrustBundles: table(
+    NAME,
+    string("SignerName", (o) => text(at(o, "spec", "signerName"), NONE)),
+  ),
+  podCertificateRequests: table(
+    NAME,
+    specField("PodName", "podName"),
+    specField("ServiceAccountName", "serviceAccountName"),
+    specField("NodeName", "nodeName"),
+    specField("SignerName", "signerName"),
+    string("State", (o) => findState(o, ["Issued", "Denied", "Failed"]) ?? "Pending"),
+    string("UnverifiedUserAnnotations", (o) => labels(at(o, "spec", "unverifiedUserAnnotations"))),
+  ),
+  storageVersionMigrations: table(
+    PLAIN_NAME,
+    string("Resource", migratedResource),
+    string("Status", (o) => findState(o, ["Running", "Failed", "Succeeded"]) ?? "Unknown"),
+  ),
+  customResourceDefinitions: table(
+    NAME,
+    specField("Scope", "scope"),
+    string("Versions", servedVersions),
+    CREATED_AT,
+    wide("Group", (o) => text(at(o, "spec", "group"))),
+    wide("Kind", (o) => text(at(o, "spec", "names", "kind"))),
+    wide("ShortNames", (o) => strings(at(o, "spec", "names", "shortNames")).join(",")),
+    wideBoolean("Established", (o) => findState(o, ["Established"]) !== undefined),
   ),
   leases: table(
     NAME,
@@ -169,6 +214,17 @@ export const CONTROL = {
     AGE,
   ),
   deviceClasses: NAME_AND_AGE,
+  deviceTaintRules: table(
+    NAME,
+    specField("Key", "taint", "key"),
+    specField("Value", "taint", "value"),
+    specField("Effect", "taint", "effect"),
+    string("TimeAdded", (o, nowMs) => {
+      const added = text(at(o, "spec", "taint", "timeAdded"));
+      return added === "" ? "" : ageOf(added, nowMs);
+    }),
+    AGE,
+  ),
   resourceClaims: table(NAME, string("State", claimState), AGE),
   resourceClaimTemplates: NAME_AND_AGE,
   resourceSlices: table(

@@ -28,7 +28,6 @@ const PRINTERS = indexByKind<Printer | undefined>({
   clusterRoles: DEFAULT,
   roles: DEFAULT,
   csiStorageCapacities: DEFAULT,
-  customResourceDefinitions: DEFAULT,
   // These are never stored, so there is nothing to list.
   bindings: undefined,
   selfSubjectReviews: undefined,

@@ -25,7 +25,7 @@ export function checkNew(target: Target, object: KubeObject, writer: Writer): vo
 /** The same for a change; what the field managers did not change keeps its time. */
 export function checkChanged(target: Target, object: KubeObject, old: KubeObject, writer: Writer): void {
   const strategy: Strategy = target.part?.strategy ?? target.row.strategy;
-  refuse(target, object, changeErrors(target, strategy, { object, old, warn: writer.warn }));
+  refuse(target, object, changeErrors(target, strategy, { object, old, writer }));
   for (const text of strategy.warnings?.(object, old) ?? []) writer.warn(text);
   strategy.canonicalize?.(object);
   const { managedFields } = object.metadata;
@@ -54,7 +54,7 @@ const STANDARD = { standardFinalizers: true } as const;
 function changeErrors(
   target: Target,
   strategy: Strategy,
-  { object, old, warn }: { readonly object: KubeObject; readonly old: KubeObject; readonly warn: (text: string) => void },
+  { object, old, writer }: { readonly object: KubeObject; readonly old: KubeObject; readonly writer: Writer },
 ): readonly FieldError[] {
   const { metadata } = object;
   const repeats = strategy.validateUpdate && !strategy.ownMetadata;
@@ -63,6 +63,9 @@ function changeErrors(
     ...metaUpdateErrors(metadata, old.metadata),
   ];
   if (repeats) pushAll(found, found.length === 0 ? finalizerNameErrors(metadata) : metaUpdateErrors(metadata, old.metadata, STANDARD));
-  pushAll(found, strategy.validateUpdate?.(object, old, { warn, release: releaseOfRow(target.row) }) ?? []);
+  pushAll(
+    found,
+    strategy.validateUpdate?.(object, old, { warn: writer.warn, nowMs: writer.nowMs, release: releaseOfRow(target.row) }) ?? [],
+  );
   return found;
 }

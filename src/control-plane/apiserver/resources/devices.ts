@@ -15,6 +15,25 @@ function stampTaints(slice: KubeObject, context: WriteContext): void {
   for (const taint of taints) taint["timeAdded"] ??= secondsText(context.nowMs);
 }
 
+// ---------------------------------------------------------------- taint rules
+
+function taintOf(rule: KubeObject): JsonObject {
+  const taint = spec(rule)["taint"];
+  return isObject(taint) ? taint : {};
+}
+export const deviceTaintRule = withStatus({
+  conditionalUpdate: true,
+  prepareForCreate: (rule, { nowMs }) => {
+    taintOf(rule)["timeAdded"] ??= secondsText(nowMs);
+  },
+  prepareForUpdate: (rule, old, { nowMs }) => {
+    const [taint, oldTaint] = [taintOf(rule), taintOf(old)];
+    // Tolerations count their seconds from timeAdded, so a new effect starts the count again unless the client sets the time.
+    if (taint["effect"] !== oldTaint["effect"] && taint["timeAdded"] === oldTaint["timeAdded"]) taint["timeAdded"] = secondsText(nowMs);
+    taint["timeAdded"] ??= secondsText(nowMs);
+  },
+});
+
 // ---------------------------------------------------------------- claims
 
 export const resourceClaim = withStatus({ generationOf: "none", deleteAnswers: "object" });

@@ -3,8 +3,9 @@ import { equalJson, type KubeObject, pathSegmentErrors, secondsText } from "../.
 import { signingRequest, signingRequestParts } from "./certificates.ts";
 import { EVENT_CONVERSION, HPA_V1_CONVERSION } from "./conversions.ts";
 import { EVENT_LABELS, EVENT_TTL_SECONDS, eventStrategy } from "./core.ts";
-import { resourceClaim, resourceClaimStatus, resourceSlice } from "./devices.ts";
+import { deviceTaintRule, resourceClaim, resourceClaimStatus, resourceSlice } from "./devices.ts";
 import { endpointSlice } from "./endpoint-slices.ts";
+import { podCertificateRequest, podCertificateStatus } from "./pod-certificates.ts";
 import { at, builtin } from "./row.ts";
 import { ofField, scale, spec, status, withStatus } from "./strategies.ts";
 import type { ResourceRow, Strategy } from "./types.ts";
@@ -21,12 +22,21 @@ const webhooks: Strategy = { conditionalUpdate: true, generation: ofField("webho
 const createOnUpdate: Strategy = { createOnUpdate: true };
 const extensions = { categories: ["api-extensions"] } as const;
 
+function countSpecChange(o: KubeObject, old: KubeObject): void {
+  if (!equalJson(spec(o), spec(old))) o.metadata.generation = (old.metadata.generation ?? 0) + 1;
+}
 /** Its generation is counted from the first change on, not from creation. */
-const csiDriver: Strategy = {
-  prepareForUpdate: (o, old) => {
-    if (!equalJson(spec(o), spec(old))) o.metadata.generation = (old.metadata.generation ?? 0) + 1;
+const csiDriver: Strategy = { prepareForUpdate: countSpecChange };
+const horizontalPodAutoscaler = withStatus({
+  generationOf: "none",
+  prepareForCreate: (o, { release }) => {
+    if (release.isOn("HPAGeneration")) setGeneration(o);
   },
-};
+  prepareForUpdate: (o, old, { release }) => {
+    if (release.isOn("HPAGeneration")) countSpecChange(o, old);
+  },
+});
+const bySigner = { "spec.signerName": (o: KubeObject) => at(o, "spec", "signerName") };
 
 /** Every group but the core one, in discovery's order. */
 export const GROUPS: readonly ResourceRow[] = [
@@ -76,7 +86,7 @@ export const GROUPS: readonly ResourceRow[] = [
     conversions: { v1: HPA_V1_CONVERSION },
     short: ["hpa"],
     all: true,
-    strategy: withStatus({ generationOf: "none" }),
+    strategy: horizontalPodAutoscaler,
     subresources: [status()],
   }),
 
@@ -92,7 +102,17 @@ export const GROUPS: readonly ResourceRow[] = [
     short: ["csr"],
     strategy: signingRequest,
     subresources: signingRequestParts,
-    labels: { only: "name", of: { "spec.signerName": (o) => at(o, "spec", "signerName") } },
+    labels: { only: "name", of: bySigner },
+  }),
+  builtin(RESOURCES.clusterTrustBundles, { gate: "ClusterTrustBundle", strategy: conditional, labels: { only: "name", of: bySigner } }),
+  builtin(RESOURCES.podCertificateRequests, {
+    gate: "PodCertificateRequest",
+    strategy: podCertificateRequest,
+    subresources: [podCertificateStatus],
+    labels: {
+      only: "name",
+      of: { ...bySigner, "spec.podName": (o) => at(o, "spec", "podName"), "spec.nodeName": (o) => at(o, "spec", "nodeName") },
+    },
   }),
 
   builtin(RESOURCES.ingressClasses, { strategy: generationOfSpec }),
@@ -126,7 +146,10 @@ export const GROUPS: readonly ResourceRow[] = [
   builtin(RESOURCES.csiDrivers, {
     strategy: { ...object, conditionalUpdate: true, ...csiDriver },
   }),
-  builtin(RESOURCES.csiNodes, { strategy: { ...object, conditionalUpdate: true } }),
+  builtin(RESOURCES.csiNodes, {
+    strategy: withStatus({ ...object, generationOf: "none", conditionalUpdate: true }),
+    subresources: [status({ keepsMeta: true })],
+  }),
   builtin(RESOURCES.csiStorageCapacities, { strategy: conditional }),
   builtin(RESOURCES.storageClasses, { short: ["sc"], strategy: object }),
   builtin(RESOURCES.volumeAttachments, {
@@ -175,6 +198,11 @@ export const GROUPS: readonly ResourceRow[] = [
   builtin(RESOURCES.endpointSlices, { strategy: endpointSlice }),
 
   builtin(RESOURCES.deviceClasses, { strategy: { ...object, ...generationOfSpec } }),
+  builtin(RESOURCES.deviceTaintRules, {
+    gate: "DRADeviceTaintRules",
+    strategy: deviceTaintRule,
+    subresources: [status({ keepsMeta: true })],
+  }),
   builtin(RESOURCES.resourceClaims, {
     strategy: resourceClaim,
     subresources: [resourceClaimStatus],
@@ -184,7 +212,11 @@ export const GROUPS: readonly ResourceRow[] = [
     strategy: resourceSlice,
     labels: {
       only: "name",
-      of: { "spec.nodeName": (o) => at(o, "spec", "nodeName"), "spec.driver": (o) => at(o, "spec", "driver") },
+      of: {
+        "spec.nodeName": (o) => at(o, "spec", "nodeName"),
+        "spec.driver": (o) => at(o, "spec", "driver"),
+        "spec.pool.name": (o) => at(o, "spec", "pool", "name"),
+      },
     },
   }),
 
@@ -195,6 +227,12 @@ export const GROUPS: readonly ResourceRow[] = [
   builtin(RESOURCES.priorityLevelConfigurations, {
     strategy: withStatus(),
     subresources: [status({ keepsMeta: true, prepare: keepUid })],
+  }),
+
+  builtin(RESOURCES.storageVersionMigrations, {
+    gate: "StorageVersionMigrator",
+    strategy: withStatus({ generationOf: "none", conditionalUpdate: true }),
+    subresources: [status({ keepsMeta: true })],
   }),
 ];
 

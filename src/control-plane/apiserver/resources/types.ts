@@ -85,7 +85,7 @@ export interface Strategy {
   prepareForUpdate?(object: KubeObject, old: KubeObject, context: WriteContext): void;
   validate?(object: KubeObject, context?: Pick<WriteContext, "release">): readonly FieldError[];
   /** Called after the object's meta was checked against the old one's; `validate` is not called besides. */
-  validateUpdate?(object: KubeObject, old: KubeObject, context: Pick<WriteContext, "warn" | "release">): readonly FieldError[];
+  validateUpdate?(object: KubeObject, old: KubeObject, context: Pick<WriteContext, "warn" | "release" | "nowMs">): readonly FieldError[];
   warnings?(object: KubeObject, old: KubeObject | undefined): readonly string[];
   /** Called last on a valid object, before it is stored; changes `object`. */
   canonicalize?(object: KubeObject): void;

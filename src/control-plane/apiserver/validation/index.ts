@@ -15,11 +15,14 @@ import { RBAC } from "./rbac/table.ts";
 import { RESOURCE } from "./resource/table.ts";
 import { SMALL } from "./small/table.ts";
 import { STORAGE } from "./storage/table.ts";
+import { STORAGE_MIGRATION } from "./storagemigration/table.ts";
 import type { KindRules } from "./types.ts";
 import { WORKLOADS } from "./workloads/table.ts";
 
 export { dnsSubdomainErrors, pathSegmentErrors } from "../../../kube/meta/index.ts";
 export { serviceErrors as webhookServiceErrors, urlErrors as webhookUrlErrors } from "./admission/client-config.ts";
+export { readStub, STUB_PATH } from "./certificates/pod-certificate-request.ts";
+export { podCertificateStatusErrors } from "./certificates/pod-certificate-status.ts";
 export { clusterIpErrors } from "./core/service-ips.ts";
 export { dns1035Label as dns1035LabelErrors } from "./formats/names.ts";
 export { finalizerNameErrors, metaErrors, metaUpdateErrors, nameErrors } from "./meta.ts";
@@ -45,6 +48,7 @@ const ALL = indexByKind<KindRules | undefined>({
   ...RESOURCE,
   ...SMALL,
   ...STORAGE,
+  ...STORAGE_MIGRATION,
   ...WORKLOADS,
   // These are checked by the code that serves them, if at all.
   customResourceDefinitions: undefined,

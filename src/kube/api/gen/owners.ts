@@ -33,6 +33,7 @@ export interface QuantityOwners {
 }
 export interface TimeOwners {
   readonly allocationTimestamp: k.AllocationResult;
+  readonly beginRefreshAt: k.PodCertificateRequestStatus;
   readonly completionTime: k.JobStatus;
   readonly creationTimestamp: k.ObjectMeta;
   readonly deletionTimestamp: k.ObjectMeta;
@@ -51,6 +52,8 @@ export interface TimeOwners {
   readonly lastTimestamp: k.Event;
   readonly lastTransitionTime: k.NamespaceCondition | k.NodeCondition | k.PersistentVolumeClaimCondition | k.VolumeHealthStatus | k.PodCondition | k.PodVolumeHealth | k.ReplicationControllerCondition | k.Condition | k.APIServiceCondition | k.DaemonSetCondition | k.DeploymentCondition | k.ReplicaSetCondition | k.StatefulSetCondition | k.HorizontalPodAutoscalerCondition | k.JobCondition | k.CertificateSigningRequestCondition | k.CustomResourceDefinitionCondition | k.FlowSchemaCondition | k.PriorityLevelConfigurationCondition | k.StorageHealthCondition;
   readonly lastUpdateTime: k.DeploymentCondition | k.CertificateSigningRequestCondition;
+  readonly notAfter: k.PodCertificateRequestStatus;
+  readonly notBefore: k.PodCertificateRequestStatus;
   readonly startTime: k.PodStatus | k.JobStatus;
   readonly startedAt: k.ContainerStateRunning | k.ContainerStateTerminated;
   readonly time: k.VolumeError | k.ManagedFieldsEntry;

@@ -131,6 +131,13 @@ export interface CertificateSigningRequest extends ApiObject {
   readonly spec: CertificateSigningRequestSpec;
   readonly status: CertificateSigningRequestStatus;
 }
+export interface ClusterTrustBundle extends ApiObject {
+  readonly spec: ClusterTrustBundleSpec;
+}
+export interface PodCertificateRequest extends ApiObject {
+  readonly spec: PodCertificateRequestSpec;
+  readonly status: PodCertificateRequestStatus;
+}
 export interface IngressClass extends ApiObject {
   readonly spec: IngressClassSpec;
 }
@@ -242,6 +249,10 @@ export interface EndpointSlice extends ApiObject {
 export interface DeviceClass extends ApiObject {
   readonly spec: DeviceClassSpec;
 }
+export interface DeviceTaintRule extends ApiObject {
+  readonly spec: DeviceTaintRuleSpec;
+  readonly status: DeviceTaintRuleStatus;
+}
 export interface ResourceClaim extends ApiObject {
   readonly spec: ResourceClaimSpec;
   readonly status: ResourceClaimStatus;
@@ -259,6 +270,10 @@ export interface FlowSchema extends ApiObject {
 export interface PriorityLevelConfiguration extends ApiObject {
   readonly spec: PriorityLevelConfigurationSpec;
   readonly status: PriorityLevelConfigurationStatus;
+}
+export interface StorageVersionMigration extends ApiObject {
+  readonly spec: StorageVersionMigrationSpec;
+  readonly status: StorageVersionMigrationStatus;
 }
 export interface Binding extends ApiObject {
   readonly target: ObjectReference;
@@ -716,6 +731,29 @@ export interface CertificateSigningRequestStatus {
   readonly conditions?: readonly CertificateSigningRequestCondition[];
   readonly certificate?: string;
 }
+export interface ClusterTrustBundleSpec {
+  readonly signerName?: string;
+  readonly trustBundle: string;
+}
+export interface PodCertificateRequestSpec {
+  readonly signerName: string;
+  readonly podName: string;
+  readonly podUID: string;
+  readonly serviceAccountName: string;
+  readonly serviceAccountUID: string;
+  readonly nodeName: string;
+  readonly nodeUID: string;
+  readonly maxExpirationSeconds: number;
+  readonly stubPKCS10Request: string;
+  readonly unverifiedUserAnnotations?: Readonly<Record<string, string>>;
+}
+export interface PodCertificateRequestStatus {
+  readonly conditions?: readonly Condition[];
+  readonly certificateChain?: string;
+  readonly notBefore?: string;
+  readonly beginRefreshAt?: string;
+  readonly notAfter?: string;
+}
 export interface IngressClassSpec {
   readonly controller?: string;
   readonly parameters?: IngressClassParametersReference;
@@ -929,6 +967,13 @@ export interface DeviceClassSpec {
   readonly config?: readonly DeviceClassConfiguration[];
   readonly extendedResourceName?: string;
 }
+export interface DeviceTaintRuleSpec {
+  readonly deviceSelector?: DeviceTaintSelector;
+  readonly taint: DeviceTaint;
+}
+export interface DeviceTaintRuleStatus {
+  readonly conditions?: readonly Condition[];
+}
 export interface ResourceClaimSpec {
   readonly devices: DeviceClaim;
 }
@@ -969,6 +1014,13 @@ export interface PriorityLevelConfigurationSpec {
 }
 export interface PriorityLevelConfigurationStatus {
   readonly conditions?: readonly PriorityLevelConfigurationCondition[];
+}
+export interface StorageVersionMigrationSpec {
+  readonly resource: GroupResource;
+}
+export interface StorageVersionMigrationStatus {
+  readonly conditions?: readonly Condition[];
+  readonly resourceVersion?: string;
 }
 export interface ComponentCondition {
   readonly type: string;
@@ -1878,6 +1930,17 @@ export interface DeviceSelector {
 export interface DeviceClassConfiguration {
   readonly opaque?: OpaqueDeviceConfiguration;
 }
+export interface DeviceTaintSelector {
+  readonly driver?: string;
+  readonly pool?: string;
+  readonly device?: string;
+}
+export interface DeviceTaint {
+  readonly key: string;
+  readonly value?: string;
+  readonly effect: "None" | "NoSchedule" | "NoExecute";
+  readonly timeAdded?: string;
+}
 export interface DeviceClaim {
   readonly requests: readonly DeviceRequest[] | null;
   readonly constraints?: readonly DeviceConstraint[];
@@ -1964,6 +2027,10 @@ export interface PriorityLevelConfigurationCondition {
   readonly lastTransitionTime: string | null;
   readonly reason?: string;
   readonly message?: string;
+}
+export interface GroupResource {
+  readonly group: string;
+  readonly resource: string;
 }
 export interface UserInfo {
   readonly username?: string;
@@ -2562,12 +2629,6 @@ export interface DeviceCounterConsumption {
   readonly counterSet: string;
   readonly counters: Readonly<Record<string, Counter>>;
   readonly compatibilityGroups?: readonly string[];
-}
-export interface DeviceTaint {
-  readonly key: string;
-  readonly value?: string;
-  readonly effect: "None" | "NoSchedule" | "NoExecute";
-  readonly timeAdded?: string;
 }
 export interface NodeAllocatableResource {
   readonly mapping?: NodeAllocatableMapping;

@@ -136,6 +136,7 @@ const REST: Rows = {
   },
   types: {
     "scheduling.v1alpha2.PodGroupSpec": pointers({ disruptionMode: "Pod" }),
+    "certificates.v1.PodCertificateRequestSpec": pointers({ maxExpirationSeconds: 86_400 }),
     "certificates.v1beta1.PodCertificateRequestSpec": pointers({ maxExpirationSeconds: 86_400 }),
     "resource.v1beta1.DeviceRequest": allocationOfClass,
     "resource.v1beta1.BasicDevice": device,

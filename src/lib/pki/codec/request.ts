@@ -28,8 +28,11 @@ const PARTS = [SEQUENCE("tbsCertificateRequest"), ALGORITHM, BIT_STRING] as cons
 export function parseRequest(pem: string): ParsedRequest {
   const [block] = pemBlocks(pem);
   if (block?.type !== "CERTIFICATE REQUEST") return { kind: "wrong", why: "PEM block type must be CERTIFICATE REQUEST" };
+  return parseDerRequest(block.bytes);
+}
+export function parseDerRequest(der: Bytes): ParsedRequest {
   try {
-    return parseDer(block.bytes);
+    return parseDer(der);
   } catch (error) {
     if (error instanceof DerError) return { kind: "wrong", why: error.message };
     throw error;

@@ -1,11 +1,19 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import {
+  type FieldError,
+  forbiddenField,
+  invalid,
+  type JsonObject,
+  type KubeObject,
+  LATEST_RELEASE,
+  required,
+} from "../../../../kube/meta/index.ts";
 import { pushAll } from "../../../../lib/base/index.ts";
 import { PERIOD_SECONDS_MAX, STABILIZATION_SECONDS_MAX } from "../limits.ts";
 import { nonNegativeQuantity } from "../shared/quantities.ts";
 import { child, field, has, objects, optionalText, optionalWhole, text, whole } from "../shared/read.ts";
 import { type Errors, NONE, nonNegative, oneOf } from "../shared/rules.ts";
 import { specOf, statusOf } from "../shared/sections.ts";
-import type { KindRules } from "../types.ts";
+import type { KindRules, RuleContext } from "../types.ts";
 import { metricSpecErrors } from "./metrics.ts";
 import { targetErrors, type VersionRule, versionErrors } from "./target-reference.ts";
 
@@ -88,20 +96,27 @@ function describesBadly(spec: JsonObject): boolean {
     return given && versionErrors(text(described, "apiVersion"), "", "any").length > 0;
   });
 }
-/** What the stored object has stays good. */
-function updateOptions(spec: JsonObject, old: JsonObject): Options {
+const lowestMinReplicas = (context: RuleContext | undefined): number =>
+  (context?.release ?? LATEST_RELEASE).isOn("HPAScaleToZero") ? 0 : 1;
+/** Values that the stored object already has stay valid. */
+function updateOptions(spec: JsonObject, old: JsonObject, context: RuleContext | undefined): Options {
   const same = ["apiVersion", "kind"].every((f) => text(targetOf(spec), f) === text(targetOf(old), f));
   return {
-    minReplicas: optionalWhole(old, "minReplicas") === 0 ? 0 : 1,
+    minReplicas: optionalWhole(old, "minReplicas") === 0 ? 0 : lowestMinReplicas(context),
     target: same ? "none" : targetRule(spec),
     described: describesBadly(old) ? "none" : "any",
   };
 }
-const statusErrors = (o: KubeObject): Errors =>
-  ["currentReplicas", "desiredReplicas"].flatMap((f) => nonNegative(`status.${f}`, optionalWhole(statusOf(o), f)));
+const statusErrors = (o: KubeObject): Errors => [
+  ...objects(statusOf(o), "conditions").flatMap((condition, i) =>
+    nonNegative(`status.conditions[${i}].observedGeneration`, optionalWhole(condition, "observedGeneration")),
+  ),
+  ...["currentReplicas", "desiredReplicas"].flatMap((f) => nonNegative(`status.${f}`, optionalWhole(statusOf(o), f))),
+];
 
 export const HORIZONTAL_POD_AUTOSCALER: KindRules = {
-  create: (o) => specErrors(specOf(o), { minReplicas: 1, target: targetRule(specOf(o)), described: "any" }),
-  update: (o, old) => specErrors(specOf(o), updateOptions(specOf(o), specOf(old))),
+  create: (o, context) =>
+    specErrors(specOf(o), { minReplicas: lowestMinReplicas(context), target: targetRule(specOf(o)), described: "any" }),
+  update: (o, old, context) => specErrors(specOf(o), updateOptions(specOf(o), specOf(old), context)),
   parts: { status: statusErrors },
 };

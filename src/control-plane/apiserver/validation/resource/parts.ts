@@ -103,10 +103,13 @@ export function bindingErrors(holder: JsonObject, path: string): Errors {
 
 const EFFECTS = ["NoExecute", "NoSchedule", "None"];
 const labelValue = (path: string, value: string): Errors => ofFormat(path, value, labelValueErrors);
-export const taintErrors = (taint: JsonObject, path: string): Errors => [
+/** An effect that a later release has stored stays valid while it does not change. */
+export const taintErrors = (taint: JsonObject, path: string, old?: JsonObject): Errors => [
   ...qualified(`${path}.key`, text(taint, "key")),
   ...labelValue(`${path}.value`, text(taint, "value")),
-  ...oneOf(`${path}.effect`, text(taint, "effect"), EFFECTS, "required"),
+  ...(old !== undefined && text(old, "effect") === text(taint, "effect")
+    ? NONE
+    : oneOf(`${path}.effect`, text(taint, "effect"), EFFECTS, "required")),
 ];
 export function tolerationErrors(toleration: JsonObject, path: string): Errors {
   const [operator, value] = [text(toleration, "operator"), text(toleration, "value")];

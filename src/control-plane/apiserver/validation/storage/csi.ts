@@ -125,6 +125,8 @@ export const CSI_NODE: KindRules = {
   ownMetadata: "all",
   create: nodeErrors,
   update: (o, old) => [...nodeErrors(o), ...nodeDriversChanged(o, old)],
+  // The status has no field whose gate is on.
+  parts: { status: metaChangesOf },
 };
 
 // ---------------------------------------------------------------- capacities
