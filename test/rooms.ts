@@ -226,7 +226,9 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
-  "kube/meta": { may: ["lib/base"], pure: true },
+  // The command line and the store's thread load it without the rest of kube/meta.
+  "kube/meta/release": { may: [], pure: true },
+  "kube/meta": { may: ["lib/base", "kube/meta/release"], pure: true },
   // A type for each kind, and where each is served.
   "kube/api": { may: ["kube/meta"], pure: true },
   "kube/schema": { may: ["lib/base/yaml", "lib/base", "kube/api", "kube/meta"], pure: true },
@@ -240,7 +242,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: [
       "lib/host/trust",
       "lib/base",
-      "lib/base/yaml",
+
       "lib/host",
       "lib/host/programs",
       "lib/host/text",
@@ -501,6 +503,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Admission policies written in CEL.
   "control-plane/apiserver/policies": {
     may: [
+      "control-plane/apiserver/validation",
       "lib/host",
       "kube/meta",
       "kube/schema",
@@ -787,7 +790,17 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "cluster/settings": {
-    may: ["lib/base/yaml", "lib/base", "lib/host", "lib/host/text", "store/etcd/member", "lib/base/ip", "cluster/limits", "lib/base/words"],
+    may: [
+      "kube/meta/release",
+      "lib/base/yaml",
+      "lib/base",
+      "lib/host",
+      "lib/host/text",
+      "store/etcd/member",
+      "lib/base/ip",
+      "cluster/limits",
+      "lib/base/words",
+    ],
     node: true,
   },
   // What the dashboard's page and a master tell each other: the browser has it too.
@@ -1056,6 +1069,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "master/process": {
     may: [
+      "kube/meta/release",
       "cluster/membership",
       "lib/host/lookup",
       "cluster/lock",
@@ -1199,6 +1213,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/journal": { may: ["faults/injector", "faults/table", "lib/host/process"], node: true },
   "testing/try": {
     may: [
+      "kube/meta/release",
       "cluster/settings",
       "kube/secrets",
       "testing/cluster",
@@ -1223,6 +1238,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   cli: {
     may: [
+      "kube/meta/release",
       "kube/secrets",
       "faults/calls",
       "faults/experience",

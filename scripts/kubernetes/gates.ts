@@ -1,4 +1,4 @@
-import { GATE_DEFAULTS } from "../../src/kube/meta/gen/gates.ts";
+import { GATE_DEFAULTS } from "../../src/kube/meta/release/gen/gates.ts";
 import { GATES_OF_FIELDS } from "../../src/kube/schema/gen/gated-fields.ts";
 import { assertDefined } from "../../src/lib/base/index.ts";
 import { checkout, source } from "./checkout.ts";
@@ -23,7 +23,7 @@ const defaults = Object.fromEntries(
   }),
 );
 export const gates: Output = {
-  file: "src/kube/meta/gen/gates.ts",
+  file: "src/kube/meta/release/gen/gates.ts",
   text: `${HEADER}
 export const LATEST_MINOR = ${minor};
 export const GATE_DEFAULTS = ${formatTable(defaults)} satisfies Record<string, readonly (readonly [sinceMinor: number, isOn: boolean])[]>;

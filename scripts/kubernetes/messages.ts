@@ -36,7 +36,6 @@ for (const v of [
   "certificates.v1beta1",
 ])
   SPECIAL[`k8s.io.api.${v}.ExtraValue`] = "L";
-SPECIAL["k8s.io.api.authentication.v1.AttestationValue"] = "L";
 SPECIAL[`${META}.Verbs`] = "L";
 const SCALARS: Table = { string: "s", bool: "b", int32: "i", int64: "l", double: "d", bytes: "y" };
 /** Structs in the original: Go's omitempty has no effect on them, so their zero is printed. */

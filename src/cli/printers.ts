@@ -55,23 +55,30 @@ export function statusJson(view: StatusView) {
     links: findLinkProblems(view.members),
     problems: problemsOf(view),
     clientFaults: listClientFaults(view),
-    ...omitUndefined({ versions: versionsOf(view), certificatesExpire: view.certificatesExpire, api: view.api }),
+    ...omitUndefined({
+      versions: newestStatus(view)?.versions,
+      kubernetes: newestStatus(view)?.kubernetes?.release,
+      certificatesExpire: view.certificatesExpire,
+      api: view.api,
+    }),
     ...(view.clusterNodes === undefined ? {} : { clusterNodes: view.clusterNodes }),
     ...(view.nodes?.length ? { nodes: view.nodes.map(({ name, pid, state }) => ({ name, pid: pid ?? null, state })) } : {}),
   };
 }
 
-/** Returns the versions that the most up-to-date master reports, or undefined if no responding master has a state. */
-function versionsOf({ members }: ClusterView) {
+/** Returns the status of the most up-to-date master, or undefined if no responding master has a state. */
+function newestStatus({ members }: ClusterView) {
   const statuses = members.flatMap(({ status }) => (status?.versions === undefined ? [] : [status]));
-  return statuses.sort((a, b) => b.appliedIndex - a.appliedIndex)[0]?.versions;
+  return statuses.sort((a, b) => b.appliedIndex - a.appliedIndex)[0];
 }
 
 function upgradeLines(style: Style, view: ClusterView): readonly string[] {
-  const versions = versionsOf(view);
-  if (versions === undefined || versions.cluster >= versions.newest || versions.blockers.length > 0) return [];
+  const { versions, kubernetes } = newestStatus(view) ?? {};
+  if (versions === undefined || versions.blockers.length > 0) return [];
   const next = addDataDirToHint("trimast finish-upgrade", view.dataDir);
-  return [ok(style, `all masters run this release, and can still go back to the one before. If they will not: ${next}`)];
+  if (versions.cluster < versions.newest)
+    return [ok(style, `all masters run this release, and can still go back to the one before. If they will not: ${next}`)];
+  return kubernetes?.isBehind ? [ok(style, `the cluster serves Kubernetes ${kubernetes.release}. For the latest release: ${next}`)] : [];
 }
 
 function frontLines(style: Style, { members }: ClusterView): readonly string[] {

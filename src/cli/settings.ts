@@ -22,6 +22,7 @@ import {
   type SettingsLayer,
   users,
 } from "../cluster/settings/index.ts";
+import { LATEST_RELEASE } from "../kube/meta/release/index.ts";
 import { CliError } from "./errors.ts";
 import { assertContainersSupported } from "./platform.ts";
 import { userFileExists } from "./terminal/index.ts";
@@ -47,6 +48,7 @@ const SETTING_FLAG_EXAMPLES = {
   images: "FILE",
   // This flag takes no value.
   dualStack: "",
+  kubernetes: LATEST_RELEASE.name,
   tlsSan: "k8s.example.com",
 } as const;
 type FlagKey = keyof typeof SETTING_FLAG_EXAMPLES;

@@ -110,9 +110,9 @@ describe("a cluster of 0.3.0", { timeout: 600_000 }, () => {
       await put(1, "b", 0.75 * MIB);
 
       const unconfirmed = await at.run(["finish-upgrade", ...endpoints()]);
-      expect([unconfirmed.code, unconfirmed.stderr]).toEqual([2, expect.stringMatching(/TE0205 .*0\.3\.0/)]);
-      expect(await at.done("finish-upgrade", "--yes", ...endpoints())).toContain("the cluster's version is now 2");
-      expect(JSON.parse(await at.done("finish-upgrade", "-o", "json", ...endpoints()))).toEqual({ clusterVersion: 2, raised: false });
+      expect([unconfirmed.code, unconfirmed.stderr]).toEqual([2, expect.stringMatching(/TE0205 .*0\.10\.0/)]);
+      expect(await at.done("finish-upgrade", "--yes", ...endpoints())).toContain("the cluster's version is now 3");
+      expect(JSON.parse(await at.done("finish-upgrade", "-o", "json", ...endpoints()))).toEqual({ clusterVersion: 3, raised: false });
 
       await restart(ALL, 3);
       await quotaIs(3);
@@ -127,7 +127,7 @@ describe("a cluster of 0.3.0", { timeout: 600_000 }, () => {
       await until("all is sound", () => at.done("verify", "--user", "root:secret", ...endpoints()));
       expect((await at.run(["verify", ...endpoints()])).stdout).toContain("--user root");
       expect((await at.run(["finish-upgrade", "--yes", "--user", "guest:secret", ...endpoints()])).stderr).toContain("permission denied");
-      expect(await at.done("finish-upgrade", "--yes", "--user", "root:secret", ...endpoints())).toContain("is now 2");
+      expect(await at.done("finish-upgrade", "--yes", "--user", "root:secret", ...endpoints())).toContain("is now 3");
     }));
 
   test("of `up` is told by status when the upgrade can be finished", () =>
@@ -145,7 +145,7 @@ describe("a cluster of 0.3.0", { timeout: 600_000 }, () => {
       expect((await at.run(["finish-upgrade", "--yes", "--timeout", "60s", ...D])).stderr).toMatch(/TE0208 m1 cannot save a backup first/);
       rmSync(at.path("b"));
       expect((await at.done("finish-upgrade", "--yes", "--timeout", "60s", ...D)).match(/m\d saved .*_upgrade_/g)).toHaveLength(3);
-      expect(JSON.parse(await at.done("status", "-o", "json", ...D)).versions).toEqual({ cluster: 2, newest: 2, blockers: [] });
+      expect(JSON.parse(await at.done("status", "-o", "json", ...D)).versions).toEqual({ cluster: 3, newest: 3, blockers: [] });
       expect(await at.done("status", ...D)).not.toContain("finish-upgrade");
     }));
 });

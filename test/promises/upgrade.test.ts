@@ -18,12 +18,17 @@ const SLOW = { timeout: 900_000 };
 const withPrevious = test.skipIf(lacks(missingPreviousRelease()));
 
 withPrevious(
-  "a cluster in use goes from the previous release to this one, and back: clients see failovers, containers nothing",
+  "a cluster in use goes from the previous release to this one, back, and there for good: clients see failovers, containers nothing",
   SLOW,
   async () => {
     const report = await runUpgrade({ everyMs: 50, durationMs: 0 });
     expect(report.wrong, violation("an acknowledged write is lost, or a watch has a gap")).toEqual([]);
     expect(isGoodUpgrade(report), upgradeText(report)).toBe(true);
+    const [previous, unfinished, finished] = report.served;
+    expect(unfinished).toEqual({ ...previous, publishesBundle: false });
+    const updateStrategy = { type: "RollingUpdate", rollingUpdate: { partition: 0, maxUnavailable: 1 } };
+    expect(finished).toMatchObject({ publishesBundle: true });
+    expect(finished.set, violation("a field is lost")).toEqual({ generation: 1, spec: { ...previous.set.spec, updateStrategy } });
   },
 );
 

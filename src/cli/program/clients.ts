@@ -1,4 +1,5 @@
 import { type Command, Option } from "commander";
+import { LATEST_RELEASE, SERVED_RELEASES } from "../../kube/meta/release/index.ts";
 import type { ExitCode } from "../errors.ts";
 import type { Out } from "../out.ts";
 import { addClusterSelectionFlags } from "../which-cluster.ts";
@@ -6,6 +7,10 @@ import { addClusterSelectionFlags } from "../which-cluster.ts";
 type SetExitCode = (code: ExitCode) => void;
 const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
 const outputFormatOption = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
+export const kubernetesOption = (): Option =>
+  new Option("--kubernetes <minor>", `the release of Kubernetes to serve (default for a new cluster: ${LATEST_RELEASE.name})`).choices(
+    SERVED_RELEASES.map(({ name }) => name),
+  );
 
 /**
  * Registers the commands with which users test their own controllers and clients: `run`, `try`, `fault` and `clients`.
@@ -118,6 +123,7 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
     )
     .option("--step-limit <duration>", "how long a step may run while nothing changes (default: 1m, or --patience if longer)")
     .option("--nodes <n>", "number of hollow nodes, which simulate pods without running containers (default: 3)")
+    .addOption(kubernetesOption())
     .option("--endpoints <n>", "URLs in the program's ETCD_ENDPOINTS: 1, or 3 to test its failover (default: 1)")
     .option("--no-controllers", "do not run the built-in scheduler and controllers")
     .option("--out <dir>", "where the files of failed plans go (default: try)")

@@ -4,7 +4,7 @@ import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import type { Out } from "../out.ts";
 import { addClusterSelectionFlags, CLUSTER_DIRECTORY, choosesClusterByFlag } from "../which-cluster.ts";
 import { addArgumentChecks } from "./argument-checks.ts";
-import { addTestingCommands } from "./clients.ts";
+import { addTestingCommands, kubernetesOption } from "./clients.ts";
 import { addHelp } from "./help.ts";
 import { addKeyCommands } from "./keys.ts";
 import { addStore, withConnection, withStoreCredentials } from "./kv.ts";
@@ -84,6 +84,7 @@ const describesCluster = (command: Command): Command =>
     .option("--runtime <containers>", "containers: a node on this machine that runs pods, without a container engine")
     .option("--container-nodes <n>", "with --runtime: how many such nodes there are on this machine (default: 1)")
     .option("--images <files...>", "with --runtime: image archives or OCI layouts that pods may use")
+    .addOption(kubernetesOption())
     .option("--dual-stack", "give Services and pods IPv6 addresses too; cannot be undone")
     .option("--scheduler-config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
     .option("--allowed-users <uids>", ALLOWED_USERS_HELP)
@@ -137,6 +138,7 @@ function addApi(program: Command, out: Out, done: Done): void {
   program
     .command("envtest")
     .option("--dir <dir>", "where the launchers go (default: a folder in ~/.cache/trimast/envtest)")
+    .addOption(kubernetesOption())
     .action(async (flags) => done((await import("../verbs/envtest.ts")).envtest(flags, out)));
   addClusterSelectionFlags(program.command("kubectl [args...]"))
     .allowUnknownOption()

@@ -53,6 +53,7 @@ function toStartError(error: unknown): unknown {
       cause: error,
     });
   const { name, message, syscall } = error as NodeJS.ErrnoException;
+  if (name === "ReleaseRefused") return new CliError("TE0002", message, { fix: "trimast kube-apiserver --help", cause: error });
   const isEtcdUnreachable = name === "StoreAway";
   if (isEtcdUnreachable)
     return new CliError("TE0501", message, { fix: "start the store, or name another with --etcd-servers", cause: error });

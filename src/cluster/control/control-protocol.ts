@@ -48,6 +48,8 @@ export interface MasterStatus {
   readonly outOfService?: string;
   /** `blockers` are the members that run an earlier release, or are not connected to this one. */
   readonly versions?: { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] };
+  /** The served release of Kubernetes, and whether `finish-upgrade` would raise it. It is absent if the master runs no API server. */
+  readonly kubernetes?: { readonly release: string; readonly isBehind: boolean };
   /** The reason why the member is unhealthy while others may be healthy. */
   readonly sickness?: "noLeader" | "behind" | "diskStalled" | "repairing" | "dataDiffers";
   /** The duration of the log's latest syncs, including one in progress. It is absent if there was no recent sync. */

@@ -28,6 +28,7 @@ export const COMPONENTS = [
       "holdFront",
       "tlsSan",
       "dualStack",
+      "kubernetes",
       "auditPolicy",
       "auditWebhook",
       "authenticationConfig",

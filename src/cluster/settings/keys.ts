@@ -1,3 +1,4 @@
+import { LATEST_RELEASE, SERVED_RELEASES } from "../../kube/meta/release/index.ts";
 import type { AutoCompaction } from "../../store/etcd/member/index.ts";
 import { CONTAINER_NODES_MAX, HOLLOW_NODES_MAX, SHUTDOWN_DELAY_MS_MAX } from "../limits/index.ts";
 import { AUDIT_WEBHOOK, type AuditWebhookSettings, auditWebhookOf } from "./audit-webhook.ts";
@@ -337,6 +338,12 @@ export const CLUSTER_WIDE_SETTINGS = {
     type: value.boolean,
     about: "give Services and pods IPv6 addresses too; cannot be undone",
     assumed: false,
+  }),
+  /** The store keeps the served release, so this value applies only to the start that it is given to. */
+  kubernetes: key({
+    type: value.oneOf(...SERVED_RELEASES.map(({ name }) => name)),
+    about: "the minor release of Kubernetes that the API serves; it is stored with the cluster, and cannot be lowered",
+    defaultNote: `\`${LATEST_RELEASE.name}\` for a new cluster, otherwise the one that it serves`,
   }),
   /** As its file names them, until a start makes `loops` and addresses of them. */
   roles: key({

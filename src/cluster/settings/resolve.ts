@@ -75,7 +75,7 @@ export function resolveSpec(input: SpecSources): Resolution {
   const withDefaults = applyDefaults(context, configured, masters);
   const spec = layerToSpec({ name: resolveClusterName(sources), masters }, withDefaults);
 
-  const removedKeys = layerKeys(previous).filter((key) => !(key in configured));
+  const removedKeys = layerKeys(previous).filter((key) => !(key in configured) && key !== "kubernetes");
   const warnings = [
     ...(sources.isFromFile ? retainedValueWarnings(context, layers) : []),
     ...checkChangesSinceLastStart(sources, spec, removedKeys),
@@ -133,6 +133,8 @@ function buildLayers(context: MergeContext): Layers {
 /** Returns true if a setting's value is carried over from the last start. */
 function isRetained(key: LayerKey, context: MergeContext): boolean {
   const { isFromFile, command, previous, stored } = context;
+  // The store keeps the release, so a value that it has refused does not fail the next start too.
+  if (key === "kubernetes") return false;
   // Without a file, the cluster restarts with the settings that it had.
   if (!isFromFile) return true;
   // `trimast master` treats its file as the complete configuration.

@@ -1,5 +1,7 @@
 import { parseGoDuration } from "../../cluster/settings/index.ts";
+import { LATEST_RELEASE } from "../../kube/meta/index.ts";
 import { parseIp } from "../../lib/base/ip/index.ts";
+import { readEmulatedVersion } from "./emulated-version.ts";
 import { FlagError } from "./error.ts";
 import { evaluateGate, type ToggleResult } from "./gates.ts";
 import { FLAGS, type FlagDefinition, type FlagType } from "./table.ts";
@@ -165,6 +167,7 @@ export function findUnsupported(
 
 /** Returns the enabled feature gates that Trimast does not implement. */
 export function findUnsupportedGates(flags: Flags): readonly string[] {
+  const release = readEmulatedVersion(flags) ?? LATEST_RELEASE;
   const entries = flags.list("feature-gates").flatMap((list) => list.split(","));
-  return findUnsupported("feature-gates", entries, (name, value) => evaluateGate(name, readBoolean(value)));
+  return findUnsupported("feature-gates", entries, (name, value) => evaluateGate(name, readBoolean(value), release));
 }

@@ -1,7 +1,7 @@
 // Lists the flags of kube-apiserver and how `trimast kube-apiserver` treats each one: it supports the flag, ignores it, or
 // rejects it. The parser and the help are both driven by this table. "The store" is the etcd or Trimast cluster that holds the
 // API objects.
-import { KUBERNETES_MAJOR, KUBERNETES_RELEASE, MIN_COMPATIBILITY_MINOR } from "../../kube/meta/index.ts";
+import { SERVED_RELEASES } from "../../kube/meta/index.ts";
 
 /** These are pflag's types. `strings` splits at commas and `stringArray` does not; both collect repeated flags. */
 export type FlagType = "bool" | "string" | "int" | "float" | "duration" | "ip" | "strings" | "stringArray";
@@ -51,15 +51,13 @@ const ALL_METRICS = "all of Trimast's metrics are shown, with all labels";
 const UNBUFFERED = "each line goes to standard error immediately";
 const NO_ELECTION = "coordinated leader election is off";
 const NO_PEERS = "requests are not proxied to other API servers";
-const SINGLE_VERSION = `only ${KUBERNETES_RELEASE} is served`;
-const MIN_COMPATIBILITY = `${KUBERNETES_MAJOR}.${MIN_COMPATIBILITY_MINOR}`;
-const NO_EMULATION = "no earlier release is emulated, so there is nothing to keep compatible";
+const NO_EMULATION = "only the stable APIs of the served release are available";
 const NODE_ADDRESS =
   "a node is reached at the address and port in its status, preferring InternalIP, then ExternalIP, Hostname, InternalDNS and ExternalDNS";
 const AUDIT_VERSION = "events have the version audit.k8s.io/v1";
 
 /**
- * Every flag of kube-apiserver 1.36, including the deprecated ones, grouped as in its own help.
+ * Every flag of kube-apiserver, including the deprecated ones, grouped as in its own help.
  * An entry such as `rejected("bool", reason, "true")` rejects every value except "true".
  */
 export const FLAGS = {
@@ -69,24 +67,21 @@ export const FLAGS = {
     "the address to publish in the endpoints of the kubernetes Service; defaults to --bind-address or the machine's address",
   ),
   "cors-allowed-origins": rejected("strings", "regular expressions for origins are not supported; use kubectl proxy", ""),
-  "emulated-version": rejected("strings", SINGLE_VERSION, "", KUBERNETES_RELEASE, `kube=${KUBERNETES_RELEASE}`),
+  "emulated-version": supported(
+    "strings",
+    `the release to serve, ${SERVED_RELEASES.map(({ name }) => name).join(" or ")}; it is stored with the cluster, and cannot be lowered`,
+  ),
   "emulation-forward-compatible": ignored("bool", NO_EMULATION),
   "external-hostname": supported("string", "the host name in discovery documents"),
   "feature-gates": supported(
     "stringArray",
-    `feature gates keep their ${KUBERNETES_RELEASE} defaults: enabling another gate logs a warning, and disabling a default gate is an error`,
+    `feature gates keep the defaults of the served release: enabling another gate logs a warning, and disabling a default gate is an error`,
   ),
   "goaway-chance": ignored("float", "connections are not closed at random"),
   "livez-grace-period": ignored("duration", "/livez fails until the server has started"),
   "max-mutating-requests-inflight": ignored("int", FIXED_CONCURRENCY),
   "max-requests-inflight": ignored("int", FIXED_CONCURRENCY),
-  "min-compatibility-version": rejected(
-    "strings",
-    `the minimum compatibility version is always ${MIN_COMPATIBILITY}`,
-    "",
-    MIN_COMPATIBILITY,
-    `kube=${MIN_COMPATIBILITY}`,
-  ),
+  "min-compatibility-version": supported("strings", "only the release before the served one is accepted"),
   "min-request-timeout": ignored("int", "watches that specify no timeout get the default timeout"),
   "request-timeout": ignored("duration", "requests time out after one minute, unless they set the timeout parameter"),
   "runtime-config-emulation-forward-compatible": ignored("bool", NO_EMULATION),
@@ -251,7 +246,7 @@ export const FLAGS = {
   // API enablement, egress selector, traces
   "runtime-config": supported(
     "strings",
-    `the default APIs of ${KUBERNETES_RELEASE} are served: enabling another API logs a warning, and disabling a default API is an error`,
+    `the default APIs are served: enabling another API logs a warning, and disabling a default API is an error`,
   ),
   "egress-selector-config-file": rejected("string", "the server connects to nodes and webhooks directly", ""),
   "tracing-config-file": supported("string", "a file with a TracingConfiguration"),

@@ -27,6 +27,8 @@ const LAUNCHER_BYTES_MAX = 64 * 1024;
 export interface EnvtestOptions {
   /** The default is a directory in the user's cache. */
   readonly directory: string | undefined;
+  /** The API server serves this minor release of Kubernetes. The default is the latest one. */
+  readonly kubernetes?: string | undefined;
   /** The path of the script that the launchers start. */
   readonly script: string;
   /** PATH and XDG_CACHE_HOME are read from here. */
@@ -38,8 +40,12 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
   if (process.platform === "win32")
     throw new OperationError("usage", "the launchers are shell scripts, which Windows cannot run", { fix: "use WSL" });
   const trimastCommand = [process.execPath, realpathSync(options.script)];
-  const directory = resolve(options.directory || defaultDirectory(trimastCommand, options.env));
-  const launchers = new Map(["etcd", "kube-apiserver"].map((subcommand) => [join(directory, subcommand), [...trimastCommand, subcommand]]));
+  const apiFlags = options.kubernetes === undefined ? [] : [`--emulated-version=${options.kubernetes}`];
+  const directory = resolve(options.directory || defaultDirectory([...trimastCommand, ...apiFlags], options.env));
+  const launchers = new Map([
+    [join(directory, "etcd"), [...trimastCommand, "etcd"]],
+    [join(directory, "kube-apiserver"), [...trimastCommand, "kube-apiserver", ...apiFlags]],
+  ]);
 
   makeDirectory(directory);
   for (const path of launchers.keys()) if (isForeignFile(path)) throw foreignFileError(path);
@@ -63,8 +69,8 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
 }
 
 /**
- * Each combination of a Trimast installation and a Node.js executable gets its own directory, so that projects on different
- * versions can run their tests at the same time.
+ * Each combination of a Trimast installation, a Node.js executable and a Kubernetes release gets its own directory, so that projects
+ * on different versions can run their tests at the same time.
  */
 function defaultDirectory(trimastCommand: readonly string[], env: NodeJS.ProcessEnv): string {
   const name = createHash("sha256").update(trimastCommand.join("\n")).digest("hex").slice(0, 12);

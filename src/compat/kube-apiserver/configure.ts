@@ -4,7 +4,7 @@ import { selectUsableEndpoints } from "../../lib/host/index.ts";
 import { readText } from "../../lib/host/text/index.ts";
 import { type ApiHost, type Files, readFiles } from "../../master/process/api/index.ts";
 import type { ApiConfig } from "../../master/process/api-assembly/index.ts";
-import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.ts";
+import { FlagError, type FlagName, type Flags, readEmulatedVersion } from "../apiserver-flags/index.ts";
 import { buildAuthentication } from "./authentication.ts";
 import { buildAdmission, buildAuditor, buildAuthorizers } from "./policy.ts";
 import { checkGatesAndApis } from "./runtime-config.ts";
@@ -30,6 +30,7 @@ export function configureServer(flags: Flags, host: ApiHost) {
   const kubeletClient = readKeyPairFlags(flags, "kubelet-client-certificate", "kubelet-client-key");
   const frontProxy = readKeyPairFlags(flags, "proxy-client-cert-file", "proxy-client-key-file");
   const validatedOptions = {
+    release: readEmulatedVersion(flags),
     ...addressOptions,
     ...authentication,
     ...(kubeletClient && { kubeletClient }),

@@ -1,7 +1,14 @@
-import { builtinRows } from "../../control-plane/apiserver/index.ts";
-import { KUBERNETES_RELEASE } from "../../kube/meta/index.ts";
+import { listBuiltinRows } from "../../control-plane/apiserver/index.ts";
+import { type KubernetesRelease, LATEST_RELEASE } from "../../kube/meta/index.ts";
 import type { Log } from "../../lib/host/index.ts";
-import { type Flags, findUnsupported, findUnsupportedGates, readBoolean, type ToggleResult } from "../apiserver-flags/index.ts";
+import {
+  type Flags,
+  findUnsupported,
+  findUnsupportedGates,
+  readBoolean,
+  readEmulatedVersion,
+  type ToggleResult,
+} from "../apiserver-flags/index.ts";
 
 // Checks kube-apiserver's flags --runtime-config and --feature-gates. Trimast serves all stable APIs of its Kubernetes release with the
 // default gates, and cannot switch any of them on or off.
@@ -11,20 +18,21 @@ import { type Flags, findUnsupported, findUnsupportedGates, readBoolean, type To
  * is invalid or cannot be ignored.
  */
 export function checkGatesAndApis(flags: Flags, log: Pick<Log, "warn">): void {
-  const servedKeys = collectServedKeys();
+  const release = readEmulatedVersion(flags) ?? LATEST_RELEASE;
+  const servedKeys = collectServedKeys(release);
   const apis = findUnsupported("runtime-config", flags.list("runtime-config"), (key, value) => evaluateEntry(key, value, servedKeys));
   const gates = findUnsupportedGates(flags);
   if (apis.length === 0 && gates.length === 0) return;
-  log.warn(`ignoring unsupported APIs and feature gates: only the defaults of Kubernetes ${KUBERNETES_RELEASE} are implemented`, {
+  log.warn(`ignoring unsupported APIs and feature gates: only the defaults of Kubernetes ${release.name} are implemented`, {
     ...(apis.length > 0 && { apis: apis.join(", ") }),
     ...(gates.length > 0 && { gates: gates.join(", ") }),
   });
 }
 
 /** Returns every key of --runtime-config that names a served API, such as "apps/v1" and "apps/v1/deployments". */
-function collectServedKeys(): ReadonlySet<string> {
+function collectServedKeys(release: KubernetesRelease): ReadonlySet<string> {
   const keys = new Set<string>();
-  for (const { group, resource, versions } of builtinRows) {
+  for (const { group, resource, versions } of listBuiltinRows(release)) {
     for (const { name } of versions) {
       const spellings = group === "" ? [name, `/${name}`, `api/${name}`] : [`${group}/${name}`];
       for (const groupVersion of spellings) keys.add(groupVersion).add(`${groupVersion}/${resource}`);
@@ -60,8 +68,7 @@ function evaluateEntry(key: string, value: string, servedKeys: ReadonlySet<strin
 
   const { isAnyServed, unservedApis } = findCoverage(key, servedKeys);
   // An attempt to disable a served API cannot be ignored, because it may be meant to restrict access.
-  if (!isOn && isAnyServed)
-    return { kind: "rejected", why: `switching off an API that is on by default in ${KUBERNETES_RELEASE} is not supported` };
+  if (!isOn && isAnyServed) return { kind: "rejected", why: "switching off an API that is on by default is not supported" };
   if (!isOn || unservedApis === undefined) return { kind: "unchanged" };
 
   const isWellFormed = WILDCARD_KEYS.has(key) || API_KEY.test(key);

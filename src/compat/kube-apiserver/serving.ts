@@ -24,6 +24,8 @@ const PORT_MAX = 65_535;
 /** Kubernetes requires a Service range of at least eight addresses. */
 const HOST_BITS_MIN = 3;
 const WILDCARD_ADDRESSES = ["0.0.0.0", "::"];
+/** Matches the IPv4 ranges 169.254.0.0/16 and 224.0.0.0/24. */
+const LINK_LOCAL = /^(?:169\.254|224\.0\.0)\./;
 
 /** Returns the address to listen on, the host name under which clients reach the server, and the options that follow from them. */
 export function readAddresses(flags: Flags) {
@@ -49,6 +51,9 @@ export function readAddresses(flags: Flags) {
 /** Returns the address to publish in the endpoints of the `kubernetes` Service. */
 function readAdvertisedAddress(flags: Flags, listenHost: string, port: number): Advertised {
   const ownAddress = { host: flags.text("advertise-address") || listenHost, port };
+  // A loopback or wildcard address gets a placeholder instead, as it does without this flag.
+  if (LINK_LOCAL.test(ownAddress.host) && flags.has("advertise-address"))
+    throw new FlagError(`--advertise-address=${ownAddress.host}: an endpoint cannot have a link-local address`);
   const advertised = chooseAdvertisedAddress(ownAddress, /* sharedUrl */ undefined);
   if (isIP(advertised.ip) === 6)
     throw new FlagError(`${advertised.ip} cannot be advertised, because the primary Service IP family is IPv4: set --advertise-address`);

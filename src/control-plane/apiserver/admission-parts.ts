@@ -1,6 +1,7 @@
 import { internalError } from "../../kube/meta/index.ts";
 import type { Clock } from "../../lib/host/index.ts";
 import type { AdmissionSettings, AsksImages, AsksRight, AsksSigners } from "./admission/index.ts";
+import type { ManifestDirectory } from "./admission/manifests/index.ts";
 import { Reviewer } from "./authorization/index.ts";
 import { type ApiRequest, type ApiResponse, type Authorizer, decide, systemRequest } from "./chain/index.ts";
 import type { NamedCredentials, ServerAt } from "./webhooks/index.ts";
@@ -9,6 +10,7 @@ import type { NamedCredentials, ServerAt } from "./webhooks/index.ts";
 export interface Admission {
   readonly settings: AdmissionSettings;
   readonly images?: ServerAt | undefined;
+  readonly manifests?: readonly ManifestDirectory[] | undefined;
   /** With what webhooks are asked. */
   readonly webhooks?: { readonly mutating?: NamedCredentials; readonly validating?: NamedCredentials } | undefined;
 }

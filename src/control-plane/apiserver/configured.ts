@@ -14,21 +14,26 @@ interface ConfiguredParts {
   readonly authorizers: readonly Authorizer[];
   readonly clock: Clock;
   readonly webhooks: Webhooks;
-  /** With what webhooks for admission are asked. */
-  readonly credentials?: Admission["webhooks"];
+  readonly admission: Admission | undefined;
   /** Returns a number that changes with every change of objects of these resources. */
   readonly versionOf: (resources: readonly string[]) => () => number;
 }
 const both = (resource: string): readonly string[] => [`mutating${resource}`, `validating${resource}`];
 
-/** What a cluster's own objects add to admission, in Kubernetes' order. */
-export function configuredAdmission({ versionOf, ...parts }: ConfiguredParts): {
+/** What a cluster's own objects and static manifests add to admission, in Kubernetes' order. */
+export function configuredAdmission({ versionOf, admission, ...others }: ConfiguredParts): {
   readonly plugins: readonly AdmissionPlugin[];
   readonly families: () => readonly Family[];
 } {
-  const changes = versionOf([...both("admissionpolicies"), ...both("admissionpolicybindings")]);
-  const policies = policyPlugins({ ...parts, changes });
-  const webhooks = webhookPlugins({ ...parts, changes: versionOf(both("webhookconfigurations")) });
+  const { webhooks: credentials, manifests = [] } = admission ?? {};
+  const staticObjects = (kind: string) => manifests.flatMap(({ objects }) => objects.filter((object) => object.kind === kind));
+  const parts = { ...others, credentials, staticObjects };
+  const changesOf = (resources: readonly string[]): (() => number) => {
+    const ofApi = versionOf(resources);
+    return manifests.length === 0 ? ofApi : () => manifests.reduce((sum, { generation }) => sum + generation, ofApi());
+  };
+  const policies = policyPlugins({ ...parts, changes: changesOf([...both("admissionpolicies"), ...both("admissionpolicybindings")]) });
+  const webhooks = webhookPlugins({ ...parts, changes: changesOf(both("webhookconfigurations")) });
   return {
     plugins: [policies.mutating, webhooks.mutating, policies.validating, webhooks.validating],
     families: webhooks.families,

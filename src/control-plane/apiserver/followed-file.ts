@@ -1,4 +1,4 @@
-import { CounterVec, type Family, gauge } from "../../lib/base/index.ts";
+import { CounterVec, type Family, gauge, type Labels } from "../../lib/base/index.ts";
 import { type Clock, DelayedTask, type Log, type Soon } from "../../lib/host/index.ts";
 import { hashOf } from "./encryption/index.ts";
 import { type ApiServerIdentity, leaseNameOf } from "./identity/index.ts";
@@ -10,7 +10,9 @@ const AGAIN_MS = 60_000;
 
 interface FollowedFileParts {
   /** As metrics and the log name it. */
-  readonly kind: "authentication" | "authorization" | "encryption";
+  readonly kind: "authentication" | "authorization" | "encryption" | "manifest_admission";
+  /** These tell the metrics of several files of one kind apart. */
+  readonly labels?: Labels;
   /** For the log. */
   readonly path: string;
   readonly read: () => string;
@@ -82,7 +84,7 @@ export class FollowedFile {
     else log.error(`the new configuration of ${kind} cannot be used: the one before stays`, { file: path, why });
   }
   #labels(status: string) {
-    return { status, apiserver_id_hash: this.#apiServer };
+    return { status, ...this.#x.labels, apiserver_id_hash: this.#apiServer };
   }
 
   families(): readonly Family[] {
@@ -92,7 +94,7 @@ export class FollowedFile {
       this.#reloads.family(`${prefix}automatic_reloads_total`, "How often the file changed, by what came of it."),
       gauge(`${prefix}automatic_reload_last_timestamp_seconds`, "When the file last changed, by what came of it.", times),
       gauge(`${prefix}last_config_info`, "The configuration that is used, by its hash.", [
-        [{ apiserver_id_hash: this.#apiServer, hash: hashOf(this.#used) }, 1],
+        [{ ...this.#x.labels, apiserver_id_hash: this.#apiServer, hash: hashOf(this.#used) }, 1],
       ]),
     ];
   }

@@ -1,5 +1,6 @@
 export { type AdmissionFile, admissionSettings, parseAdmission } from "./admission/configuration/index.ts";
 export { PLUGIN_NAMES } from "./admission/index.ts";
+export { ManifestDirectory, type ManifestFile } from "./admission/manifests/index.ts";
 export type { Admission } from "./admission-parts.ts";
 export type { LocalGroup } from "./aggregation/index.ts";
 export { Auditor, type AuditWebhook, parsePolicy } from "./audit/index.ts";
@@ -14,7 +15,7 @@ export type { ApiServerIdentity } from "./identity/index.ts";
 export { type AllowedPages, listen } from "./listener/index.ts";
 export type { RecentRequests } from "./metrics/index.ts";
 export { withPasswords } from "./registry-clients.ts";
-export { builtinRows } from "./resources/index.ts";
+export { builtinRows, listBuiltinRows } from "./resources/index.ts";
 export type { PathHandler } from "./server.ts";
 export { apiAddressIn } from "./services/index.ts";
 export { type ApiServerOptions, REPAIR_MS_MAX, type RunningApiServer, startApiServer } from "./start.ts";

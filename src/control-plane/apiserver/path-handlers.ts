@@ -39,7 +39,7 @@ export function pathHandlers(facts: PathFacts): readonly PathHandler[] {
   const discovery = new Discovery(table, facts.remote, address === issuer ? undefined : address.replace(/^https:\/\//, ""));
   const openApi = new OpenApi(table, () => clock.wallMs(), facts.remote);
   const families = () => [
-    gauge("kubernetes_build_info", "The version that is served.", [[buildLabels(), 1]]),
+    gauge("kubernetes_build_info", "The version that is served.", [[buildLabels(table.release), 1]]),
     ...requests.families(),
     storedObjects(facts),
     store.times.family((prefix) => {
@@ -55,8 +55,12 @@ export function pathHandlers(facts: PathFacts): readonly PathHandler[] {
   return [
     healthPaths(health),
     healthMetrics(health),
-    statusPages(clock.wallMs(), () => clock.wallMs()),
-    versionPath,
+    statusPages(
+      clock.wallMs(),
+      () => clock.wallMs(),
+      () => table.release,
+    ),
+    versionPath(table),
     fairnessPages(facts.fairness, clock),
     inClientsFormat((request, info) => discovery.answer(request, info)),
     (request, info) => openApi.answer(request, info),

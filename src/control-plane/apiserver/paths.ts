@@ -1,4 +1,4 @@
-import { encodeJson, KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION, MIN_COMPATIBILITY_MINOR } from "../../kube/meta/index.ts";
+import { encodeJson, KUBERNETES_MAJOR, type KubernetesRelease } from "../../kube/meta/index.ts";
 import { EXPOSITION_TYPE, type Family, familiesText, type Labels } from "../../lib/base/index.ts";
 import { type ApiResponse, bytesResponse, JSON_TYPE, jsonText } from "./chain/index.ts";
 import { HEALTH_CHECKS } from "./health.ts";
@@ -25,10 +25,11 @@ const isPath = (path: string, wanted: string): boolean => path === wanted || pat
 /** Go's names for the system and its processors. */
 const SYSTEMS: Readonly<Record<string, string>> = { win32: "windows" };
 const PROCESSORS: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386" };
-const BUILD = {
+/** Kubernetes reports its binary's version even while it emulates. Trimast reports the served one, because Helm and many tests read only that. */
+const describeBuild = (release: KubernetesRelease) => ({
   major: KUBERNETES_MAJOR,
-  minor: KUBERNETES_MINOR,
-  gitVersion: `${KUBERNETES_VERSION}+trimast`,
+  minor: `${release.minor}`,
+  gitVersion: `${release.version}+trimast`,
   gitCommit: "",
   gitTreeState: "clean",
   buildDate: "1970-01-01T00:00:00Z",
@@ -36,25 +37,29 @@ const BUILD = {
   // Old versions of kubectl print this; "gc" is the value in every Kubernetes build.
   compiler: "gc",
   platform: `${SYSTEMS[process.platform] ?? process.platform}/${PROCESSORS[process.arch] ?? process.arch}`,
-} as const;
+});
 /** As Prometheus' names have them. */
-export const buildLabels = (): Labels =>
-  Object.fromEntries(Object.entries(BUILD).map(([key, value]) => [key.replace(/[A-Z]/g, (c) => `_${c.toLowerCase()}`), value]));
+export const buildLabels = (release: KubernetesRelease): Labels =>
+  Object.fromEntries(
+    Object.entries(describeBuild(release)).map(([key, value]) => [key.replace(/[A-Z]/g, (c) => `_${c.toLowerCase()}`), value]),
+  );
 
-export const versionPath: PathHandler = (_request, info) => {
-  if (!isPath(info.path, "/version")) return undefined;
-  const { major, minor, ...build } = BUILD;
-  const version = {
-    major,
-    minor,
-    emulationMajor: major,
-    emulationMinor: minor,
-    minCompatibilityMajor: major,
-    minCompatibilityMinor: MIN_COMPATIBILITY_MINOR,
-    ...build,
+export const versionPath =
+  (table: ResourceTable): PathHandler =>
+  (_request, info) => {
+    if (!isPath(info.path, "/version")) return undefined;
+    const { major, minor, ...build } = describeBuild(table.release);
+    const version = {
+      major,
+      minor,
+      emulationMajor: major,
+      emulationMinor: minor,
+      minCompatibilityMajor: major,
+      minCompatibilityMinor: `${table.release.minor - 1}`,
+      ...build,
+    };
+    return bytesResponse(200, JSON_TYPE, jsonText(version, true));
   };
-  return bytesResponse(200, JSON_TYPE, jsonText(version, true));
-};
 
 /** OpenID discovery of the token issuer, and its public keys. */
 export function issuerPaths(of: Issuer): PathHandler {

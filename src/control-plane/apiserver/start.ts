@@ -21,7 +21,16 @@ import type { AuthenticationConfig } from "./authentication/index.ts";
 import { type AuthenticationChoices, authenticating } from "./authenticators.ts";
 import type { TokenReviewer } from "./authorization/index.ts";
 import { type ConfiguredAuthorizer, type FileAuthorizer, orderedAuthorizers } from "./authorizers.ts";
-import { type Advertised, ApiAddresses, type BootstrapFacts, bootstrap, builtInApiServices, ObjectKeeper } from "./bootstrap/index.ts";
+import {
+  type Advertised,
+  ApiAddresses,
+  type BootstrapFacts,
+  bootstrap,
+  builtInApiServices,
+  ObjectKeeper,
+  type ReleaseChoice,
+  ServedRelease,
+} from "./bootstrap/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -47,7 +56,7 @@ import { cachedReader, quotaCharger, Registry, randomSuffix, SYSTEM_IDENTIFIERS,
 import { withPasswords } from "./registry-clients.ts";
 import { builtinRows, listBuiltinRows, type ResourceRow, ResourceTable } from "./resources/index.ts";
 import { ApiServer, type PathHandler } from "./server.ts";
-import { AddressKeeper, Claims, clusterRanges, type PortRange, serviceHooks } from "./services/index.ts";
+import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.ts";
 import { StartGate } from "./start-gate.ts";
 import { createStepAsideControl, registerListener, type StepAsideControl } from "./step-aside-control.ts";
 import { StepAsideGate } from "./step-aside-gate.ts";
@@ -66,7 +75,7 @@ import { Tracer, type TracingConfig } from "./tracing/index.ts";
 import { type Api, fieldOwnership } from "./verbs/index.ts";
 import { WebhookClient, type Webhooks } from "./webhooks/index.ts";
 
-export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, AuthenticationChoices {
+export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, AuthenticationChoices, ReleaseChoice {
   /** PEM of the authority of users' certificates. */
   readonly caPem: string;
   /** The PEM of the CA for nodes' certificates. It defaults to the CA for users. */
@@ -80,8 +89,6 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
    * `advertise`.
    */
   readonly published?: { readonly address: string; readonly jwksUri?: string | undefined };
-  /** The default is the latest release. */
-  readonly release?: KubernetesRelease | undefined;
   /** The embedded member, a remote quorum, or a real etcd. */
   readonly etcd: StoreCalls;
   readonly clock: Clock;
@@ -141,6 +148,8 @@ export interface RunningApiServer extends StepAsideControl {
   readonly signToken: (claims: object) => string;
   /** The server's `handle` holds requests until the data for authorizing and admitting them is loaded. */
   readonly server: ApiServer;
+  /** Tells which release of Kubernetes is served, once that has been read from the store. */
+  readonly release: Pick<ServedRelease, "current" | "subscribe">;
   /** Returns false while requests are being held. */
   isAnswering(): boolean;
   readonly listeners: readonly Listener[];
@@ -247,6 +256,9 @@ const verbHooks = ({ injector }: ApiServerOptions, authorizers: readonly Authori
 const serviceRanges = async (reader: ReturnType<typeof cachedReader>, { serviceCidrs }: ApiServerOptions) =>
   clusterRanges(await reader.list("networking.k8s.io", "servicecidrs", ""), serviceCidrs);
 
+const hooksOf = (claims: Claims, ranges: Parameters<typeof serviceHooks>[1], of: Parameters<typeof endpointsRemover>[0]) =>
+  new Map([["/services", serviceHooks(claims, ranges, endpointsRemover(of))]]);
+
 /** All requests to nodes, pods and services leave through one client, those to webhooks through another that keeps its connections. */
 function outgoingOf({ dial, localWebhook, webhooks: given }: ApiServerOptions, reader: ReturnType<typeof cachedReader>, ids: Identifiers) {
   const pick = (n: number): number => (n <= 1 ? 0 : ids.below(n));
@@ -259,11 +271,11 @@ function outgoingOf({ dial, localWebhook, webhooks: given }: ApiServerOptions, r
 type Following = ConstructorParameters<typeof FlowSchemaStatuses>[0] &
   Pick<ConstructorParameters<typeof ApiAddresses>[0], "store" | "reader"> &
   Pick<ConstructorParameters<typeof AddressKeeper>[0], "claims"> &
-  Pick<ConstructorParameters<typeof ObjectKeeper>[0], "api"> & { readonly definitions: CrdTracker };
+  Pick<ConstructorParameters<typeof ObjectKeeper>[0], "api"> & { readonly definitions: CrdTracker; readonly release: ServedRelease };
 const followersOf = (following: Following, options: ApiServerOptions): readonly Follower[] => [
   new ObjectKeeper({ ...following, facts: factsOf(options) }),
   new AddressKeeper(following),
-  new Registrar({ ...following, builtIn: builtInApiServices(), custom: () => following.definitions.groupVersions() }),
+  new Registrar({ ...following, builtIn: () => builtInApiServices(following.table), custom: () => following.definitions.groupVersions() }),
   new FlowSchemaStatuses(following),
   new TokenTracking(following),
   new IdentityLease({ ...following, identity: options.identity }),
@@ -335,10 +347,10 @@ const FILL_AGAIN_MS = 1_000;
  * The cache needs every value, so a start waits for the plugins that have their keys, and for the store: after an outage the first masters are there before
  * there are enough of them for a leader.
  */
-async function fill(cacher: Cacher, { clock, log }: ApiServerOptions, life: Life): Promise<void> {
+async function waitForStore(load: () => Promise<void>, { clock, log }: ApiServerOptions, life: Life): Promise<void> {
   for (let told = ""; !life.isStopping;) {
     try {
-      return await cacher.start();
+      return await load();
     } catch (error) {
       const [what, why] = whatIsAway(error);
       if (told !== what) log.warn(what, { why });
@@ -354,9 +366,11 @@ function whatIsAway(error: unknown): readonly [what: string, why: string] {
   throw error;
 }
 
+const isCrdRow = ({ group, resource }: ResourceRow): boolean => group === CRD_RESOURCE.group && resource === CRD_RESOURCE.resource;
+
 /** Built-in kinds, with another lifetime for those that go by themselves. */
-function rowsWith({ eventTtlMs, release = LATEST_RELEASE }: ApiServerOptions): readonly ResourceRow[] {
-  const rows = listBuiltinRows(release);
+function rowsWith({ eventTtlMs }: ApiServerOptions, release: KubernetesRelease): readonly ResourceRow[] {
+  const rows = listBuiltinRows(release).map((row) => (isCrdRow(row) ? definitionRow(row) : row));
   if (eventTtlMs === undefined) return rows;
   const ttlSeconds = Math.ceil(eventTtlMs / 1_000);
   return rows.map((row) => (row.stored?.ttlSeconds === undefined ? row : { ...row, stored: { ...row.stored, ttlSeconds } }));
@@ -373,19 +387,23 @@ function storageOf(options: ApiServerOptions, life: Life) {
   const { store, encryption } = storeOf(options, life);
   const cacher = new Cacher(store, clock, log, { unknown: unknownVersion, late: LATE, packed: shortLived });
   const compactor = new Compactor(store, clock, log, options.historyMs);
-  const table = new ResourceTable(rowsWith(options));
-  table.set(definitionRow(table.row(CRD_RESOURCE.group, CRD_RESOURCE.resource) as ResourceRow));
+  // No request is served before the release is known, so the table can begin with the latest one.
+  const table = new ResourceTable(rowsWith(options, LATEST_RELEASE));
+  const release = new ServedRelease(store, cacher, options);
+  release.subscribe((served) => {
+    if (served !== table.release) table.setBuiltIn(rowsWith(options, served), served);
+  });
   const resources = () => table.rows.flatMap(({ group, resource, stored }) => (stored ? [{ group, resource, prefix: stored.prefix }] : []));
   const checker = new ConsistencyChecker({ cacher, store, clock, log, resources });
-  return { store, encryption, cacher, compactor, table, checker };
+  return { store, encryption, cacher, compactor, table, checker, release };
 }
 
 /** Puts all rooms together; nothing runs yet. */
 function assemble(options: ApiServerOptions, life: Life, more: More) {
   const { clock, log, ids = SYSTEM_IDENTIFIERS } = options;
-  const { store, encryption, cacher, compactor, table, checker } = storageOf(options, life);
+  const { store, encryption, cacher, compactor, table, checker, release } = storageOf(options, life);
   const claims = new Claims(store, { ...options, ids });
-  const hooks = new Map([["/services", serviceHooks(claims, () => serviceRanges(reader, options))]]);
+  const hooks = hooksOf(claims, () => serviceRanges(reader, options), { registry: () => registry, table, clock, log });
   const registry: Registry = new Registry(store, { hooks, recent: (key) => cacher.get(key), ids });
   const reader = cachedReader(table, cacher, store);
   const { pick, client, webhooks, converterOf, elsewhere } = outgoingOf(options, reader, ids);
@@ -398,7 +416,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const send = (request: ApiRequest) => server.handle(request);
   const authentication = authenticating(options, { reader, cacher }, send);
   const { authenticators, anonymous, useAuthentication, tokens, sign, keys, terms } = authentication;
-  const shared = { reader, table, authorizers, clock, webhooks, credentials: options.admission?.webhooks };
+  const shared = { reader, table, authorizers, clock, webhooks, admission: options.admission };
   const configured = configuredAdmission({ ...shared, versionOf: (of) => versionOf(cacher, life, of) });
   const plugins = admissionPlugins({
     ...admissionParts({ ...options, authorizers, send }),
@@ -418,12 +436,8 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const aggregator: Aggregator = new Aggregator(aggregatorParts({ ...following, client, pick, tls: options.frontProxy }));
   const addresses = new ApiAddresses({ ...following, store, advertise: options.advertise, electionMs: options.electionMs });
   const trust = new TrustKeeper({ ...following, facts: options });
-  const followers: readonly Follower[] = [
-    aggregator,
-    trust,
-    checker,
-    ...followersOf({ ...following, store, claims, definitions, api: () => api }, options),
-  ];
+  const keepers = followersOf({ ...following, store, release, claims, definitions, api: () => api }, options);
+  const followers: readonly Follower[] = [aggregator, trust, checker, ...keepers];
   const measured = [configured, tokens, measures, admission, encryption, checker];
   const server: ApiServer = new ApiServer({
     api,
@@ -446,12 +460,13 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
       ...othersIn(aggregator, more, () => measured.flatMap((part) => part?.families() ?? [])),
     }),
     actions: [
-      (x) => streamAction(x, { reader, authorizers, outgoings, pick, serviceCidrs: options.serviceCidrs }),
+      (x) => streamAction(x, { reader, authorizers, outgoings, pick }),
       (x) => actionFor(x, { reader, authorizers: asked, tokens, issuer: { terms, sign } }),
     ],
   });
   const use = { authentication: useAuthentication, authorization: useAuthorization, encryption: usingKeys(encryption, cacher) };
-  const exposed = { server, recent, signToken: sign, use, useKeys: usingAuthorities(options, { authentication, outgoings, trust }) };
+  const useKeys = usingAuthorities(options, { authentication, outgoings, trust });
+  const exposed = { server, release, recent, signToken: sign, use, useKeys };
   return { api, followers, addresses, aggregator, cacher, compactor, definitions, encryption, elsewhere, tracer, exposed };
 }
 
@@ -469,9 +484,10 @@ export const REPAIR_MS_MAX = 10_000;
 type Parts = ReturnType<typeof assemble>;
 
 /** Loads the data that the request stages need. It returns early only if the server is stopping. */
-async function load({ api, cacher, definitions, followers }: Parts, options: ApiServerOptions, life: Life): Promise<void> {
+async function load({ api, cacher, definitions, followers, exposed }: Parts, options: ApiServerOptions, life: Life): Promise<void> {
   const logged = (what: string) => (error: Error) => options.log.error(what, { why: error.message });
-  await fill(cacher, options, life);
+  await waitForStore(() => cacher.start(), options, life);
+  await waitForStore(() => exposed.release.load(), options, life);
   if (life.isStopping) return;
   life.isFilled = true;
   definitions.start();

@@ -1,4 +1,4 @@
-import { type JsonObject, KUBERNETES_RELEASE, secondsText } from "../../kube/meta/index.ts";
+import { type JsonObject, type KubernetesRelease, LATEST_RELEASE, secondsText } from "../../kube/meta/index.ts";
 import { encodeYaml } from "../../kube/schema/index.ts";
 import { CounterVec, EXPOSITION_TYPE, familiesText, gauge, type Labels } from "../../lib/base/index.ts";
 import { type ApiRequest, type ApiResponse, bytesResponse, jsonText, textResponse } from "./chain/index.ts";
@@ -22,7 +22,7 @@ const FLAGS: Readonly<Record<string, string>> = {
 const PATHS = ["/healthz", "/livez", "/metrics", "/readyz", "/version"];
 
 /** /statusz and /flagz: a first look at a server. `startedMs`: since 1970. */
-export function statusPages(startedMs: number, nowMs: () => number): PathHandler {
+export function statusPages(startedMs: number, nowMs: () => number, served: () => KubernetesRelease): PathHandler {
   return (request, { path }) => {
     if (path === "/flagz") {
       const lines = Object.entries(FLAGS).map(([flag, value]) => `${flag}=${value}`);
@@ -31,13 +31,13 @@ export function statusPages(startedMs: number, nowMs: () => number): PathHandler
     if (path !== "/statusz") return undefined;
     const upMs = Math.max(0, nowMs() - startedMs);
     const goVersion = `none (Node ${process.version})`;
-    const binaryVersion = (buildLabels()["git_version"] ?? "").replace(/^v/, "");
+    const binaryVersion = (buildLabels(LATEST_RELEASE)["git_version"] ?? "").replace(/^v/, "");
     const lines = [
       `Started: ${new Date(startedMs).toUTCString()}`,
       `Up: ${upText(upMs)}`,
       `Go version: ${goVersion}`,
       `Binary version: ${binaryVersion}`,
-      `Emulation version: ${KUBERNETES_RELEASE}`,
+      `Emulation version: ${served().name}`,
       `Paths: ${PATHS.join(" ")}`,
     ];
     const uptimeSeconds = Math.floor(upMs / 1_000);
@@ -46,7 +46,7 @@ export function statusPages(startedMs: number, nowMs: () => number): PathHandler
       uptimeSeconds,
       goVersion,
       binaryVersion,
-      emulationVersion: KUBERNETES_RELEASE,
+      emulationVersion: served().name,
       paths: PATHS,
     };
     return shown(request, { kind: "Statusz", lines, fields });

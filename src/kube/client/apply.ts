@@ -1,9 +1,8 @@
 import { isRecord } from "../../lib/base/index.ts";
-import { readYamlDocuments } from "../../lib/base/yaml/index.ts";
 import { pause } from "../../lib/host/index.ts";
 import { type ApiObject, RESOURCES, type Resource } from "../api/index.ts";
 import { apiVersionOf, encodeJson, failure, StatusError } from "../meta/index.ts";
-import { parseManifestYaml } from "../schema/index.ts";
+import { parseManifestDocuments } from "../schema/index.ts";
 import { checkOptions } from "./arguments.ts";
 import { isNotFound } from "./errors.ts";
 import { CRD_POLL_MS, CRD_WAIT_MS_MAX } from "./limits.ts";
@@ -52,19 +51,12 @@ export async function applyAll(client: RestClient, input: unknown, options: Appl
   return applied;
 }
 
-/** Splits multi-document YAML, and parses each document as YAML 1.1, as kubectl does. */
 function parseDocuments(text: string): readonly unknown[] {
-  const parsed = readYamlDocuments(text, { goSyntax: true, goTokens: true });
-  if (parsed.kind === "error") throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
-  return parsed.documents.flatMap(({ range }, index) => {
-    // The `yaml` package gives a document's range as the offsets [start, end of the value, end including comments].
-    const [start, , end] = range ?? [];
-    try {
-      return parseManifestYaml(text.slice(start, end)) ?? [];
-    } catch (cause) {
-      throw new SyntaxError(`apply: invalid YAML in document ${index + 1}: ${(cause as Error).message}`, { cause });
-    }
-  });
+  try {
+    return parseManifestDocuments(text);
+  } catch (cause) {
+    throw new SyntaxError(`apply: ${(cause as Error).message}`, { cause });
+  }
 }
 
 function readManifests(input: unknown): readonly Manifest[] {

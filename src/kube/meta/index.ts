@@ -16,7 +16,7 @@ export * from "./node-binding.ts";
 export * from "./node-features.ts";
 export * from "./object.ts";
 export * from "./quantity.ts";
-export * from "./release.ts";
+export * from "./release/index.ts";
 export * from "./rotation.ts";
 export * from "./sharing.ts";
 export * from "./status.ts";

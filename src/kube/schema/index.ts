@@ -24,7 +24,7 @@ export {
   encodeYaml,
   type ParsedYaml,
   parseLegacyYaml,
-  parseManifestYaml,
+  parseManifestDocuments,
   parseStrictYaml,
   parseYaml,
   parseYamlSteps,

@@ -14,7 +14,7 @@ import {
   type YAMLMap,
 } from "yaml";
 import { type Bytes, runAll, type Steps, utf8Text } from "../../lib/base/index.ts";
-import { readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../lib/base/yaml/index.ts";
+import { readYamlDocuments, readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../lib/base/yaml/index.ts";
 import { isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.ts";
 import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.ts";
 import { NESTING_MAX, YAML_NODES_MAX } from "./limits.ts";
@@ -180,7 +180,22 @@ export function* parseYamlSteps(body: Bytes | string, options: ReadOptions = {})
 export const parseStrictYaml = (text: string): Json => parseUnique(text, { isConfiguration: true });
 
 /** Reads a manifest as kubectl does, which ends the last line first. Unlike there, a repeated key is refused. Throws DecodeError. */
-export const parseManifestYaml = (text: string): Json => parseUnique(text.endsWith("\n") ? text : `${text}\n`, {});
+const parseManifestYaml = (text: string): Json => parseUnique(text.endsWith("\n") ? text : `${text}\n`, {});
+
+/** Splits multi-document YAML, and parses each document as YAML 1.1, as kubectl does. Empty documents are left out. */
+export function parseManifestDocuments(text: string): readonly Json[] {
+  const parsed = readYamlDocuments(text, { goSyntax: true, goTokens: true });
+  if (parsed.kind === "error") throw new SyntaxError(`invalid YAML in line ${parsed.line}: ${parsed.message}`);
+  return parsed.documents.flatMap(({ range }, index) => {
+    // The `yaml` package gives a document's range as the offsets [start, end of the value, end including comments].
+    const [start, , end] = range ?? [];
+    try {
+      return parseManifestYaml(text.slice(start, end)) ?? [];
+    } catch (cause) {
+      throw new SyntaxError(`invalid YAML in document ${index + 1}: ${(cause as Error).message}`, { cause });
+    }
+  });
+}
 
 function parseUnique(text: string, options: ReadOptions): Json {
   const { value, repeated } = runAll(parseYamlSteps(text, { ...options, allowsOverrides: true }));

@@ -15,7 +15,8 @@ import {
 import { clientAddressOf } from "./address.ts";
 import { getClientCertificate } from "./authorities.ts";
 import { Disconnect } from "./disconnect.ts";
-import { ChunkedResponseWriter, gzipChunks } from "./pieces.ts";
+import { gzipChunks } from "./gzip.ts";
+import { ChunkedResponseWriter } from "./pieces.ts";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.ts";
 import type {
   BodyErrors,

@@ -6,8 +6,9 @@ import type { Drained, Http2Socket, Session, SessionEvents } from "../wire/socke
 import { clientAddressOf } from "./address.ts";
 import { getClientCertificate } from "./authorities.ts";
 import { Disconnect } from "./disconnect.ts";
+import { gzipChunks } from "./gzip.ts";
 import type { ConnectionDrainer } from "./leaving.ts";
-import { ChunkedResponseWriter, gzipChunks } from "./pieces.ts";
+import { ChunkedResponseWriter } from "./pieces.ts";
 import { RequestBody } from "./request-body.ts";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.ts";
 import type {

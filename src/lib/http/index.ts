@@ -6,10 +6,12 @@ export { type Answered, type ClientOptions, HttpClient, type OutgoingRequest } f
 export { type ClientTls, type Dial, dialTcp, dialThrough, type Target } from "./connect.ts";
 export { dialText, hostPort } from "./dial-text.ts";
 export { forwardStream } from "./forward-stream.ts";
+export { gzipStream } from "./gzip.ts";
 export { hopByHop } from "./hops.ts";
 export { type Listener, type ListenerOptions, type ListenerTls, listen } from "./listener.ts";
 export { listenPlain, type PlainListener, type PlainOptions } from "./plain.ts";
 export { dialWithProxyFromEnv } from "./proxy-variables.ts";
+export { acceptsGzip } from "./response.ts";
 export { shortSocketPath } from "./socket-path.ts";
 export { SpdyConnection, SpdyStream } from "./spdy-connection.ts";
 export { acceptStreams } from "./spdy-streams.ts";

@@ -1,9 +1,8 @@
-import { constants, crc32, deflateRawSync } from "node:zlib";
 import type { Bytes } from "../base/index.ts";
 import { RoundRobin } from "../host/index.ts";
 import type { StreamHandlers } from "./types.ts";
 
-// Streams a large HTTP response that is generated in chunks, with backpressure and optional gzip, without blocking the event loop.
+// Streams a large HTTP response that is generated in chunks, with backpressure, without blocking the event loop.
 
 /** The response is aborted if the client reads nothing for this long. The value is kube-apiserver's --request-timeout. */
 const STALL_MS_MAX = 60_000;
@@ -59,25 +58,4 @@ export class ChunkedResponseWriter implements StreamHandlers {
     this.closed();
     this.#sink.abort();
   }
-}
-
-/** The gzip header (RFC 1952): deflate, no name, no time, and an unknown operating system. */
-const GZIP_HEADER = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
-
-/** Compresses each chunk independently, because keeping a compressor would cost 256 KB for each client that does not read. */
-export function* gzipChunks(chunks: Iterable<Bytes>): Generator<Bytes> {
-  let checksum = 0;
-  let length = 0;
-  yield GZIP_HEADER;
-  for (const chunk of chunks) {
-    if (chunk.length > 0) checksum = crc32(chunk, checksum);
-    length += chunk.length;
-    yield chunk.length === 0 ? chunk : deflateRawSync(chunk, { level: 1, finishFlush: constants.Z_SYNC_FLUSH });
-  }
-  // The stream ends with an empty final deflate block (the bytes 03 00), the checksum, and the uncompressed length.
-  const tail = Buffer.alloc(10);
-  tail[0] = 0x03;
-  tail.writeUInt32LE(checksum, 2);
-  tail.writeUInt32LE(length >>> 0, 6);
-  yield tail;
 }

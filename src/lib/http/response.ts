@@ -26,12 +26,12 @@ export function fieldsOf(answer: HttpResponse): Field[] {
 
 export const lengthOf = (body: readonly Bytes[]): number => body.reduce((sum, bytes) => sum + bytes.length, 0);
 
-const isGzip = (encoding: string): boolean => encoding.trim() === "gzip";
-/** Large responses are compressed if the client accepts gzip. Like Go servers, ignores weights in Accept-Encoding. */
+/** Like Go servers, this ignores weights in Accept-Encoding. */
+export const acceptsGzip = (accepts: string | undefined): boolean =>
+  (accepts ?? "").split(",").some((encoding) => encoding.trim() === "gzip");
+/** Large responses are compressed if the client accepts gzip. */
 export const wantsGzip = (answer: BytesResponse, accepts: string | undefined, bytesMin: number): boolean =>
-  (answer.pieces !== undefined || lengthOf(answer.body) >= bytesMin) &&
-  !answer.headers.has("content-encoding") &&
-  (accepts ?? "").split(",").some(isGzip);
+  (answer.pieces !== undefined || lengthOf(answer.body) >= bytesMin) && !answer.headers.has("content-encoding") && acceptsGzip(accepts);
 export const GZIP_FIELDS: readonly Field[] = [
   ["content-encoding", "gzip"],
   ["vary", "Accept-Encoding"],

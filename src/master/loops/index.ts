@@ -1,8 +1,13 @@
 import type { Links } from "../../cluster/processes/index.ts";
 import type { Loop } from "../../cluster/settings/index.ts";
 import type { RunningApiServer } from "../../control-plane/apiserver/index.ts";
-import { type CertificateSigner, type MasterNames, startControllers } from "../../control-plane/controllers/index.ts";
-import { type Profiles, startScheduler } from "../../control-plane/scheduler/index.ts";
+import {
+  type CertificateSigner,
+  type ControllersOptions,
+  type MasterNames,
+  startControllers,
+} from "../../control-plane/controllers/index.ts";
+import { type Profiles, type RunningScheduler, startScheduler } from "../../control-plane/scheduler/index.ts";
 import {
   type ElectionOptions,
   type LoopbackHandle,
@@ -16,6 +21,7 @@ import {
 import type { Host } from "../../lib/host/index.ts";
 import { type AddonsOptions, startAddons } from "./addons.ts";
 import { watchLeaseReleases } from "./handover.ts";
+import { type RunningLoop, runPerRelease } from "./per-release.ts";
 import { type RegistryPlace, startRegistry } from "./registry.ts";
 import { readSchedulerConfig } from "./scheduler-config.ts";
 
@@ -25,7 +31,7 @@ interface BookmarkSource {
 }
 export interface LoopsOptions {
   readonly loops: readonly Loop[];
-  readonly api: Pick<RunningApiServer, "server" | "ready" | "serve" | "measure" | "signToken"> & BookmarkSource;
+  readonly api: Pick<RunningApiServer, "server" | "ready" | "release" | "serve" | "measure" | "signToken"> & BookmarkSource;
   readonly host: Pick<Host, "clock" | "random" | "log">;
   /** This master's: the identity with which it stands for election. */
   readonly name: string;
@@ -67,23 +73,19 @@ interface LoopContext {
   /** A client that enters this master's apiserver as the given user. */
   client(identity: LoopbackUser, userAgent: string): RestClient;
 }
-interface RunningLoop {
-  /** Looks at once whether the loop's Lease can be taken. */
-  nudge(): void;
-  stop(): Promise<void>;
-}
 
 /** How each loop of `COMPONENTS` starts. */
 const STARTS: Readonly<Record<Loop, (context: LoopContext) => RunningLoop>> = {
   scheduler: ({ options, client, ...common }) => {
     const as = client(loopbackUser("system:kube-scheduler"), "kube-scheduler");
-    const scheduler = startScheduler({ ...common, ...profilesOf(options), client: as });
-    options.api.measure(() => scheduler.families());
-    return scheduler;
+    const settings = { ...common, ...profilesOf(options), client: as };
+    let scheduler: RunningScheduler | undefined;
+    options.api.measure(() => scheduler?.families() ?? []);
+    return runPerRelease(options.api.release, (release) => (scheduler = startScheduler({ ...settings, release })));
   },
   controllers: ({ options, client, ...common }) => {
     const { api, onCaPem, signer, signContent, masters } = options;
-    return startControllers({
+    const settings: ControllersOptions = {
       ...common,
       controllers: {
         get rootCa() {
@@ -101,7 +103,8 @@ const STARTS: Readonly<Record<Loop, (context: LoopContext) => RunningLoop>> = {
           account === "" ? loopbackUser("system:kube-controller-manager") : serviceAccountUser(SYSTEM, account),
           "kube-controller-manager",
         ),
-    });
+    };
+    return runPerRelease(api.release, (release) => startControllers({ ...settings, release }));
   },
   registry: ({ options: { api, host, name, registry: place } }) => ({
     // Each master serves it: none is in charge.

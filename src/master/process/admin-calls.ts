@@ -5,6 +5,7 @@ import { type MemberApi, type StoreMember, UpgradeRefused } from "../../store/et
 import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.ts";
 import type { BackupFailed, BackupScheduler } from "../backups/index.ts";
 import type { Departure } from "./departure.ts";
+import { raiseServedKubernetes } from "./kubernetes-release.ts";
 
 export interface AdminDependencies {
   readonly status: () => MasterStatus;
@@ -95,11 +96,11 @@ function listAdminCalls(member: StoreMember, api: MemberApi, deps: AdminDependen
     },
     { method: unary(AdminService.restart, asRoot(exitToRestart)) },
     { method: unary(AdminService.backUpForUpgrade, asRoot(backUp)) },
-    { method: finishUpgradeMethod(member, api) },
+    { method: finishUpgradeMethod(member, api, deps) },
   ];
 }
 
-function finishUpgradeMethod(member: StoreMember, api: MemberApi): RpcMethod {
+function finishUpgradeMethod(member: StoreMember, api: MemberApi, { status }: AdminDependencies): RpcMethod {
   const raiseClusterVersion = (context: CallContext): Promise<boolean> =>
     api.finishUpgrade(context).catch((error: unknown) => {
       throw error instanceof UpgradeRefused ? new RpcError(GRPC.failedPrecondition, error.message) : error;
@@ -111,9 +112,19 @@ function finishUpgradeMethod(member: StoreMember, api: MemberApi): RpcMethod {
     await member.gate.admin(context);
     // Wait for a linearizable read barrier, so that the members' versions are up to date.
     await member.readable(context);
-    const raised = !dryRun && (await raiseClusterVersion(context));
+    const raisedVersion = !dryRun && (await raiseClusterVersion(context));
+    // Only now is it certain that all masters can serve the latest release of Kubernetes.
+    const raisedKubernetes = !dryRun && status().kubernetes !== undefined && (await raiseServedKubernetes(member, api, context));
+    const { release: kubernetes = "", isBehind: kubernetesIsBehind = false } = status().kubernetes ?? {};
     // `blockers` lists the members that prevent raising the cluster version to the newest one that this release supports.
     const { cluster: clusterVersion, newest: newestVersion, blockers } = member.versions;
-    return { clusterVersion, newestVersion, raised, blockers: [...blockers] };
+    return {
+      clusterVersion,
+      newestVersion,
+      raised: raisedVersion || raisedKubernetes,
+      blockers: [...blockers],
+      kubernetes,
+      kubernetesIsBehind,
+    };
   });
 }

@@ -23,11 +23,14 @@ import { rangeRequest } from "../../store/etcd/api/index.ts";
 import { describeDeadlock, type StoreMember, SUPPORTED_CLUSTER_VERSION } from "../../store/etcd/member/index.ts";
 import { countMatchingEvents, type MasterFaults, readChangedKeys, readStoreState } from "../faults/index.ts";
 import { peekRotation } from "../rotation/index.ts";
+import { readServedKubernetes } from "./kubernetes-release.ts";
 import type { Metrics } from "./metrics.ts";
 import type { PeerProber } from "./peer-prober.ts";
 
 /** A member, and what its master knows about it. */
 export interface WatchedMember {
+  /** A member without an API server leaves the keys of Kubernetes alone, because they may belong to another program. */
+  readonly servesApi?: boolean;
   readonly name: string;
   readonly member: StoreMember;
   readonly faults: MasterFaults;
@@ -139,6 +142,7 @@ export function statusOf(watched: WatchedMember): MasterStatus {
     ...(isWaiting() && { isWaiting: true }),
     isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
+    ...omitUndefined({ kubernetes: member.hasState && watched.servesApi ? readServedKubernetes(member) : undefined }),
   };
 }
 

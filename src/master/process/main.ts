@@ -85,10 +85,15 @@ async function startProcess(
   const opened = (watched: ControlledMaster): void => {
     running.watched = watched;
   };
+  let isServing = false;
   const locked = (): void => {
     if (args.isSupervised) tell({ kind: "locked" });
   };
-  const fatal = (error: unknown): never => die(log, error, args.errorCodeOf?.(error));
+  const fatal = (error: unknown): never => {
+    // The API loads after this function has returned, so its failure may still be that of a start which `up` is waiting for.
+    if (!isServing) tell({ kind: "failed", failure: startFailureOf(error) });
+    return die(log, error, args.errorCodeOf?.(error));
+  };
   const master = await startMaster({
     ...args,
     dataDir: resolveIfOutsideCwd(args.dataDir),
@@ -117,7 +122,10 @@ async function startProcess(
   });
   tell({ kind: "listening" });
   report();
-  void master.serving?.then(() => tell({ kind: "serving" }));
+  void master.serving?.then(() => {
+    isServing = true;
+    tell({ kind: "serving" });
+  });
   return master;
 }
 

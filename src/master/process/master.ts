@@ -176,8 +176,9 @@ function createAdmin(
   watched: Omit<WatchedMember, "lacksSharedSocket">,
   { storeApi, departure, backups }: Pick<AdminDependencies, "departure" | "backups"> & { readonly storeApi: MemberApi },
 ): AdminCalls {
+  const servesApi = options.cluster.masters.some(({ name, apiUrl }) => name === options.name && apiUrl !== undefined);
   return createAdminCalls(watched.member, storeApi, {
-    status: () => statusOf({ ...watched, lacksSharedSocket: options.isWithoutSharedSocket }),
+    status: () => statusOf({ ...watched, servesApi, lacksSharedSocket: options.isWithoutSharedSocket }),
     // Only a service can be restarted remotely, because its service manager starts it again after it exits.
     restart: watched.service === undefined ? undefined : options.restart,
     checkNextStart: options.checkNextStart,

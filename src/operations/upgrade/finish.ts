@@ -19,7 +19,7 @@ export interface UpgradeOptions {
   /** Replaces the default timeout of each step. */
   readonly timeoutMs: number | undefined;
   /** Prompts the user before the irreversible step. It is called only if the version can be raised. */
-  readonly confirm: () => Promise<boolean>;
+  readonly confirm: (versions: Versions) => Promise<boolean>;
   readonly report: Report<UpgradeEvent>;
 }
 
@@ -29,10 +29,10 @@ export interface UpgradeOptions {
  */
 export async function raiseClusterVersion({ members, timeoutMs, confirm, report }: UpgradeOptions): Promise<Versions | "declined"> {
   const { member, versions } = await findRespondingMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
-  if (versions.clusterVersion >= versions.newestVersion) return versions;
+  if (versions.clusterVersion >= versions.newestVersion && !versions.kubernetesIsBehind) return versions;
   if (versions.blockers.length > 0)
     throw upgradeBlockedError(`not running this release, or not reachable: ${versions.blockers.join(", ")}`);
-  if (!(await confirm())) return "declined";
+  if (!(await confirm(versions))) return "declined";
 
   const backups = await backUpAll(members, { required: member, timeoutMs: timeoutMs ?? BACKUP_TIMEOUT_MS }, report);
   for (const { name, path } of backups) report({ kind: "backupSaved", name, path });

@@ -5,6 +5,7 @@ import { LOOPS } from "../../cluster/settings/index.ts";
 import { Injector } from "../../faults/injector/index.ts";
 import type { InMemoryVerb } from "../../faults/table/index.ts";
 import { type LoopbackUser, loopbackTransport, loopbackUser, RestClient, type Transport } from "../../kube/client/index.ts";
+import { findRelease, type KubernetesRelease, LATEST_RELEASE } from "../../kube/meta/index.ts";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.ts";
 import { requireRealTimers } from "../../lib/host/node/index.ts";
 import { readText } from "../../lib/host/text/index.ts";
@@ -44,6 +45,7 @@ export interface ClusterSnapshot {
   readonly store: MemoryStore;
   readonly masters: number;
   readonly isPerMaster: boolean;
+  readonly release: KubernetesRelease;
 }
 /** A started cluster, with the internals that the caller needs to add the remaining methods of `TestCluster`. */
 export interface StartedCluster {
@@ -100,9 +102,11 @@ async function startComponents(
   let nodes: RunningNodes | undefined;
   // The `loops` option selects the control loops to run: the built-in controllers and the scheduler. `true` selects all.
   const loops = options.loops === true ? LOOPS : options.loops || [];
+  const release = resolveRelease(options, sourceSnapshot);
   const masters = await Masters.start(resolveMasterCount(options, sourceSnapshot), sourceSnapshot?.store, {
     world,
     loops,
+    release,
     injector,
     // The API server uses this to connect to the nodes, which are started later.
     dial: dialNodes(() => nodes, world.dial),
@@ -151,7 +155,13 @@ async function startComponents(
       return stopping;
     },
   };
-  return { cluster, store, masters, injector, takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters, isPerMaster)) };
+  return {
+    cluster,
+    store,
+    masters,
+    injector,
+    takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters, { isPerMaster, release })),
+  };
 }
 
 /** Accepts the same arguments as `trimast/kv`. The lifetime never ends, because the proxy fails the calls of a master that stops. */
@@ -186,11 +196,17 @@ const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, inje
   } satisfies Partial<FailoverCluster> & Pick<FailoverCluster, InMemoryVerb>;
 };
 
-async function captureSnapshot(masters: Masters, isPerMaster: boolean): Promise<ClusterSnapshot> {
+async function captureSnapshot(masters: Masters, settings: Pick<ClusterSnapshot, "isPerMaster" | "release">): Promise<ClusterSnapshot> {
   const source = masters.leader ?? masters.serving;
   if (source === undefined) throw new Error("no master is running");
   const storeCopy = await source.store.copyStore();
-  return { store: storeCopy, masters: masters.count, isPerMaster };
+  return { store: storeCopy, masters: masters.count, ...settings };
+}
+
+function resolveRelease({ kubernetes }: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined): KubernetesRelease {
+  if (sourceSnapshot !== undefined && kubernetes !== undefined && kubernetes !== sourceSnapshot.release.name)
+    throw new RangeError(`a clone must serve Kubernetes ${sourceSnapshot.release.name}, as its original does`);
+  return sourceSnapshot?.release ?? findRelease(kubernetes ?? "") ?? LATEST_RELEASE;
 }
 
 function resolveMasterCount({ masters }: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined): number {

@@ -2,6 +2,7 @@ import { signerOf } from "../../cluster/pki/index.ts";
 import type { Loop } from "../../cluster/settings/index.ts";
 import { type ApiServerOptions, REPAIR_MS_MAX, type RunningApiServer } from "../../control-plane/apiserver/index.ts";
 import type { Injector } from "../../faults/injector/index.ts";
+import type { KubernetesRelease } from "../../kube/meta/index.ts";
 import type { Random } from "../../lib/base/index.ts";
 import { SILENT, startOrUnwind, type Timer } from "../../lib/host/index.ts";
 import type { Dial } from "../../lib/http/index.ts";
@@ -25,6 +26,7 @@ export interface SharedDependencies {
   readonly world: World;
   /** The control loops to run. */
   readonly loops: readonly Loop[];
+  readonly release: KubernetesRelease;
   /** Injects faults into clients' requests. */
   readonly injector: Injector;
   /** Opens the API server's outgoing connections, for example to webhooks. */
@@ -200,11 +202,12 @@ export class MasterInstance {
   }
 
   #apiOptions(): Omit<ApiServerOptions, "audit"> {
-    const { world, loops, injector, dial, isFailover } = this.#shared;
+    const { world, loops, release, injector, dial, isFailover } = this.#shared;
     const { keys, ids } = world;
     return {
       etcd: world.bypassesStoreAuth ? asRoot(this.store.api) : this.store.api,
       clock: this.#clock,
+      release,
       dial,
       localWebhook: world.localWebhook,
       log: SILENT,

@@ -1,15 +1,28 @@
 import { isMastersCount, LOOPS } from "../../cluster/settings/index.ts";
+import { findRelease, SERVED_RELEASES } from "../../kube/meta/index.ts";
 import { encodeJson, nearest } from "../../lib/base/index.ts";
 import type { FailoverOptions } from "./types.ts";
 
 // Validates the options that a test passes to `startCluster`.
 
-const OPTIONS = ["masters", "loops", "nodes", "stages", "apply", "addresses"] as const satisfies readonly (keyof FailoverOptions)[];
+const OPTIONS = [
+  "masters",
+  "loops",
+  "nodes",
+  "kubernetes",
+  "stages",
+  "apply",
+  "addresses",
+] as const satisfies readonly (keyof FailoverOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
 
 /** Throws for an invalid value and for an unknown option. */
 export function checkOptions(options: Partial<FailoverOptions>): void {
-  const { masters, loops, nodes, apply, addresses } = options;
+  const { masters, loops, nodes, kubernetes, apply, addresses } = options;
+  if (kubernetes !== undefined && findRelease(kubernetes) === undefined)
+    throw new RangeError(
+      `kubernetes must be ${SERVED_RELEASES.map(({ name }) => `"${name}"`).join(" or ")}, not ${encodeJson(kubernetes)}`,
+    );
   if (addresses !== undefined && addresses !== "per-master")
     throw new RangeError(`addresses must be "per-master", or left out for a shared address, not ${JSON.stringify(addresses)}`);
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${encodeJson(masters)}`);

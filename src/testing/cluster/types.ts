@@ -22,6 +22,8 @@ export interface ClusterOptions {
   readonly loops?: boolean | readonly Loop[];
   /** The number of hollow (simulated) nodes, named node-1 and so on. Pods are only scheduled to them if `loops` includes the scheduler. */
   readonly nodes?: number;
+  /** The minor release of Kubernetes to serve: the latest (the default) or the one before, such as "1.36". A clone serves that of its original. */
+  readonly kubernetes?: string;
   /** Lifecycle rules for pods on the hollow nodes. They take precedence over the default, in which a pod runs and becomes ready. */
   readonly stages?: readonly Stage[];
   /** Manifests to apply at the start: YAML or JSON files, or directories of them. CRDs are established before the start resolves. */

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { type Action, isPlanKind, type Plan } from "../../faults/search/index.ts";
 import { type ClientFault, getFaultDefinition, isFaultKind, validateFault } from "../../faults/table/index.ts";
+import { findRelease } from "../../kube/meta/release/index.ts";
 import { SecretValues } from "../../kube/secrets/index.ts";
 import { encodeJson, isRecord, omitUndefined, parseJson } from "../../lib/base/index.ts";
 import { isIgnoreRule } from "./ci/ignore.ts";
@@ -63,6 +64,7 @@ const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
   invariants: isStringArray,
   // The number of simulated nodes.
   nodes: isNonNegativeNumber,
+  kubernetes: optional((value) => typeof value === "string" && findRelease(value) !== undefined),
   // The number of etcd endpoints that the controller is given.
   endpoints: optional((value) => value === 1 || value === 3),
   // Whether the cluster runs its built-in controllers and scheduler.

@@ -22,6 +22,7 @@ import {
   type RequestAttributes,
 } from "../../faults/table/index.ts";
 import type { Secret } from "../../kube/api/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
 import { type Dial, dialTcp } from "../../lib/http/index.ts";
 import {
   type ClusterSnapshot,
@@ -191,7 +192,12 @@ export class Testbed {
    */
   static async open(config: SearchConfig, invariants?: Invariants): Promise<Testbed> {
     const { scenario, keys, setupSnapshot, tempDir } = config;
-    const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
+    const options = {
+      masters: 3,
+      loops: scenario.controllers,
+      nodes: scenario.nodes,
+      ...omitUndefined({ kubernetes: scenario.kubernetes }),
+    };
 
     // The cluster needs these callbacks to start, so they can be called before the testbed exists.
     let testbed: Testbed | undefined;

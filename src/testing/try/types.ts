@@ -16,6 +16,8 @@ export interface Scenario {
   readonly setup: readonly string[];
   /** After each of these shell commands, the run waits for the controller to become idle. */
   readonly steps: readonly string[];
+  /** The cluster serves this minor release of Kubernetes. The default is the latest one. */
+  readonly kubernetes?: string;
   /** CEL expressions about the cluster's objects that must hold during the run. */
   readonly invariants: readonly string[];
   /** The number of simulated nodes. */

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { FLAGS, type FlagDefinition, helpText, parseFlags, SECURITY_GATES, splitCsv } from "../../../src/compat/apiserver-flags/index.ts";
+import { FLAGS, type FlagDefinition, helpText, parseFlags, splitCsv } from "../../../src/compat/apiserver-flags/index.ts";
 import { checkGatesAndApis } from "../../../src/compat/kube-apiserver/runtime-config.ts";
 import { readNodePortRange, readServiceCidrs } from "../../../src/compat/kube-apiserver/serving.ts";
 
@@ -21,6 +21,7 @@ describe("every row of the table", () => {
     ...readdirSync(folder).map((name) => join(folder, name)),
     "src/cli/verbs/kube-apiserver.ts",
     "src/compat/apiserver-flags/parse.ts",
+    "src/compat/apiserver-flags/emulated-version.ts",
   ];
   const code = readers.map((file) => readFileSync(file, "utf8")).join();
 
@@ -85,7 +86,10 @@ test.each([
   ["--feature-gates=WatchList=false", "WatchList is enabled by default"],
   ["--feature-gates=kube:AllowServiceExternalIPs=false", "AllowServiceExternalIPs is enabled by default"],
   ["--feature-gates=AllBeta=false", "most beta gates are on"],
-  ...[...SECURITY_GATES].map(([gate, why]) => [`--feature-gates=HPAScaleToZero=true,${gate}=true`, why]),
+  ["--feature-gates=HPAScaleToZero=false", "HPAScaleToZero is enabled by default in Kubernetes 1.37"],
+  ["--emulated-version=1.35", "only 1.36 and 1.37 can be served"],
+  ["--emulated-version=1.36,1.37", "give one version"],
+  ["--emulated-version=kube=1.36 --min-compatibility-version=1.36", "it is always 1.35 for 1.36"],
   ["--feature-gates=Nothing=true", "unrecognized feature gate: Nothing"],
   ["--feature-gates=WatchList", "write WatchList=true"],
   ["--runtime-config=api/all=false", "is not supported"],
@@ -111,9 +115,9 @@ test.each([
 test.each([
   ["--runtime-config=api/all=true", { apis: "alpha and beta APIs" }],
   ["--runtime-config=api/beta=true,v1=true,resource.k8s.io/v1beta1", { apis: "beta APIs, resource.k8s.io/v1beta1" }],
-  ["--feature-gates=AllAlpha=true,WatchList=true,kube:HPAScaleToZero=true", { gates: "alpha gates, HPAScaleToZero" }],
+  ["--feature-gates=AllAlpha=true,WatchList=true,kube:EvictionRequestAPI=true", { gates: "alpha gates, EvictionRequestAPI" }],
   [
-    "--feature-gates=ClusterTrustBundle=true --runtime-config=certificates.k8s.io/v1beta1/clustertrustbundles=true",
+    "--emulated-version=1.36 --feature-gates=ClusterTrustBundle=true --runtime-config=certificates.k8s.io/v1beta1/clustertrustbundles=true",
     { apis: "certificates.k8s.io/v1beta1/clustertrustbundles", gates: "ClusterTrustBundle" },
   ],
 ])("%s starts with one warning", (line, named) => {

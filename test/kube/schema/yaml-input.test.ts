@@ -1,6 +1,6 @@
 // The expected values of request bodies are those of sigs.k8s.io/yaml 1.6.0, with which Kubernetes reads YAML.
 import { expect, test } from "vitest";
-import { parseLegacyYaml, parseManifestYaml, parseStrictYaml, parseYaml } from "../../../src/kube/schema/index.ts";
+import { parseLegacyYaml, parseManifestDocuments, parseStrictYaml, parseYaml } from "../../../src/kube/schema/index.ts";
 
 test.each<readonly [string, unknown]>([
   ["a: |\n  abc", { a: "abc" }],
@@ -36,13 +36,13 @@ test.each([
 
 test("a manifest may override a merged key, which the API server reports", () => {
   const text = "{<<: {a: 1}, a: 2}";
-  expect(parseManifestYaml(text)).toEqual({ a: 2 });
+  expect(parseManifestDocuments(text)).toEqual([{ a: 2 }]);
   expect(parseYaml(text).repeated).toEqual(['line 1: key "a" already set in map']);
-  expect(() => parseManifestYaml("{a: 1, <<: {}, a: 2}")).toThrow("already set");
+  expect(() => parseManifestDocuments("{a: 1, <<: {}, a: 2}")).toThrow("must be unique");
 });
 
 test("a manifest's last line is ended, as by kubectl", () => {
-  expect(parseManifestYaml("a: |\n  abc")).toEqual({ a: "abc\n" });
+  expect(parseManifestDocuments("a: |\n  abc")).toEqual([{ a: "abc\n" }]);
 });
 
 test.each([parseStrictYaml, parseLegacyYaml])("configurations and stored text keep their keys", (parse) => {

@@ -1,11 +1,12 @@
-// Clients of a cluster, in a process of their own, since the cluster may be on a machine of its own: `clients.ts DIRECTORY PAUSE_MS`. Each line of
-// input is answered by the state of a pod that runs all the time, and the end of the input by what the clients saw.
+// Clients of a cluster, in a process of their own, since the cluster may be on a machine of its own: `clients.ts DIRECTORY PAUSE_MS`. An empty line
+// of input is answered by the state of a pod that runs all the time, a minor release by what the API then serves, and the end of the input by what the
+// clients saw.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { ClusterFile } from "../../../src/cluster/directory/index.ts";
-import { type Pod, RESOURCES } from "../../../src/kube/api/index.ts";
-import { httpsTransport, RestClient, readKubeconfig } from "../../../src/kube/client/index.ts";
+import { type Pod, RESOURCES, type StatefulSet } from "../../../src/kube/api/index.ts";
+import { httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../../src/kube/client/index.ts";
 import { seededRandom } from "../../../src/lib/base/index.ts";
 import { createNodeClock } from "../../../src/lib/host/node/index.ts";
 import { insist, NAMESPACE } from "../../chaos/loops/workload.ts";
@@ -44,6 +45,31 @@ function podState(client: RestClient): Promise<string> {
     const containers = status?.containerStatuses?.map(({ containerID, restartCount, state }) => ({ containerID, restartCount, state }));
     const isReady = status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True");
     return isReady && JSON.stringify({ uid: metadata.uid, containers });
+  });
+}
+
+const TEMPLATE = { metadata: { labels: { app: "set" } }, spec: POD.spec };
+const SET = { metadata: { name: "set" }, spec: { replicas: 0, selector: { matchLabels: { app: "set" } }, template: TEMPLATE } };
+
+/** What the API serves, and how it shows a StatefulSet that the previous release stored. */
+export interface Served {
+  readonly minor: string;
+  /** Nothing but this shows whether the controllers of the latest release run. */
+  readonly publishesBundle: boolean;
+  readonly set: Pick<StatefulSet, "spec"> & { readonly generation: number | undefined };
+}
+
+function served(client: RestClient, minor: string): Promise<Served> {
+  return until(`the API serves 1.${minor}`, async () => {
+    if ((await client.json<{ minor: string }>({ method: "GET", path: "/version" })).minor !== minor) return false;
+    const bundles = await client
+      .resource(RESOURCES.clusterTrustBundles)
+      .list()
+      .catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
+    // An update without a change must not count as one, although the new release has a new default.
+    const sets = client.resource(RESOURCES.statefulSets, NAMESPACE);
+    const { metadata, spec } = await sets.patch(SET.metadata.name, "merge", { spec: { replicas: 0 } });
+    return bundles?.items.length !== 0 && { minor, publishesBundle: bundles !== undefined, set: { generation: metadata.generation, spec } };
   });
 }
 
@@ -110,10 +136,12 @@ const client = new RestClient({ transport, clock: createNodeClock(), userAgent: 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 await until("the pod is made", () => client.resource<Pod>(RESOURCES.pods, NAMESPACE).create(POD as never));
+await until("the set is made", () => client.resource(RESOURCES.statefulSets, NAMESPACE).create(SET as never));
 const state = await podState(client);
 const from = Number((await insist("list", () => client.resource(RESOURCES.configMaps, NAMESPACE).list())).resourceVersion);
 const clients = new Clients(client, { directory, from, everyMs: Number(everyMs) });
 print(state);
-for await (const _ of createInterface({ input: process.stdin })) print(await podState(client));
+for await (const minor of createInterface({ input: process.stdin }))
+  print(minor === "" ? await podState(client) : JSON.stringify(await served(client, minor)));
 print(JSON.stringify(await clients.stop()));
 transport.close();

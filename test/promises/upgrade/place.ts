@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { Lan } from "../../kit/machines.ts";
 import { ROOT } from "../recorded.ts";
-import type { Seen } from "./clients.ts";
+import type { Seen, Served } from "./clients.ts";
 
 export const TODAY = join(ROOT, "dist/trimast.js");
 const ADDRESS = "10.79.2.1";
@@ -56,6 +56,11 @@ export class ClientsProcess {
   podState(): Promise<string> {
     this.#process.stdin?.write("\n");
     return this.#next();
+  }
+  /** Waits until the API serves this minor release. */
+  async served(minor: number): Promise<Served> {
+    this.#process.stdin?.write(`${minor}\n`);
+    return JSON.parse(await this.#next()) as Served;
   }
   async stop(): Promise<Seen> {
     this.#process.stdin?.end();

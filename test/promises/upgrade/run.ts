@@ -1,8 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { LATEST_RELEASE, PREVIOUS_RELEASE } from "../../../src/kube/meta/index.ts";
 import { testImage } from "../../node/containers/machine.ts";
 import { missingForNode } from "../node-data.ts";
-import type { Seen } from "./clients.ts";
+import type { Seen, Served } from "./clients.ts";
 import { ClientsProcess, Place, TODAY } from "./place.ts";
 import { buildPreviousRelease } from "./previous-release.ts";
 
@@ -15,9 +16,11 @@ export interface UpgradeOptions {
 export interface UpgradeReport extends Seen {
   /** State of the pod that ran all the time: at the beginning, and after each step. All must be the same. */
   readonly pod: readonly string[];
+  /** What the previous release served, what this one served before `finish-upgrade`, and what after it. */
+  readonly served: readonly [previous: Served, unfinished: Served, finished: Served];
 }
 
-/** Three masters, a node and clients go from the previous release to this one, and back. */
+/** Three masters, a node and clients go from the previous release to this one, and back. Then they go there for good. */
 export async function runUpgrade({ everyMs, durationMs }: UpgradeOptions): Promise<UpgradeReport> {
   const from = buildPreviousRelease();
   // Otherwise the pods are on hollow nodes.
@@ -28,6 +31,7 @@ export async function runUpgrade({ everyMs, durationMs }: UpgradeOptions): Promi
     await place.trimast(from.program, "up", "--detach", "--ports", "auto", ...nodeFlags(place, runsContainers));
     const clients = new ClientsProcess(place, everyMs);
     const pod = [await clients.atWork()];
+    const previous = await clients.served(PREVIOUS_RELEASE.minor);
     const end = performance.now() + durationMs;
     do {
       await restart(TODAY, []);
@@ -35,7 +39,12 @@ export async function runUpgrade({ everyMs, durationMs }: UpgradeOptions): Promi
       await restart(from.program, ["m1", "m2", "m3"]);
       pod.push(await clients.podState());
     } while (performance.now() < end);
-    return { ...(await clients.stop()), pod };
+    await restart(TODAY, []);
+    const unfinished = await clients.served(PREVIOUS_RELEASE.minor);
+    await place.trimast(TODAY, "finish-upgrade", "--yes");
+    const finished = await clients.served(LATEST_RELEASE.minor);
+    pod.push(await clients.podState());
+    return { ...(await clients.stop()), pod, served: [previous, unfinished, finished] };
   } finally {
     await place.remove();
   }

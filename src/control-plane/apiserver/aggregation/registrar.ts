@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { KubeObject, KubernetesRelease } from "../../../kube/meta/index.ts";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
 import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
 import type { ObjectReader, ResourceTable } from "../resources/index.ts";
@@ -12,8 +12,10 @@ interface RegistrarParts {
   readonly reader: Pick<ObjectReader, "list">;
   readonly table: ResourceTable;
   readonly cacher: Cacher;
-  /** The server's own APIServices. */
-  readonly builtIn: readonly KubeObject[];
+  /** Returns the server's own APIServices. */
+  readonly builtIn: () => readonly KubeObject[];
+  /** A later release may serve more groups. */
+  readonly release: { subscribe(listener: () => void): () => void };
   /** Versions that definitions of custom resources serve. */
   readonly custom: () => readonly GroupVersion[];
   /** Through the server's whole chain. */
@@ -34,7 +36,8 @@ export class Registrar {
   readonly #x: RegistrarParts;
   readonly #looking: DelayedTask;
   #unsubscribe: readonly (() => void)[] = [];
-  #isStart = true;
+  /** The built-in APIServices are repaired once for each release. */
+  #repairedRelease: KubernetesRelease | undefined;
 
   constructor(parts: RegistrarParts) {
     this.#x = parts;
@@ -45,9 +48,12 @@ export class Registrar {
   async start(): Promise<void> {
     const { table, cacher } = this.#x;
     const look = (): void => this.#looking.scheduleAfter(SETTLE_MS);
-    this.#unsubscribe = WATCHED.map(([group, resource]) =>
-      cacher.subscribe(table.row(group, resource)?.stored?.prefix ?? "", { change: look, broken: look }),
-    );
+    this.#unsubscribe = [
+      ...WATCHED.map(([group, resource]) =>
+        cacher.subscribe(table.row(group, resource)?.stored?.prefix ?? "", { change: look, broken: look }),
+      ),
+      this.#x.release.subscribe(look),
+    ];
     await this.#look().catch(look);
   }
   stop(): void {
@@ -56,15 +62,20 @@ export class Registrar {
   }
 
   async #look(): Promise<boolean> {
-    const { reader, builtIn, custom } = this.#x;
+    const { reader, builtIn, custom, table } = this.#x;
     const existing = await reader.list(GROUP, "apiservices", "");
-    for (const { kind, object } of planRegistration(existing, [...builtIn, ...custom().map(customApiService)], this.#isStart)) {
+    const { release } = table;
+    for (const { kind, object } of planRegistration(
+      existing,
+      [...builtIn(), ...custom().map(customApiService)],
+      release !== this.#repairedRelease,
+    )) {
       const { name = "", uid = "" } = object.metadata;
       if (kind === "create") await this.#send("POST", URL, object);
       else if (kind === "update") await this.#send("PUT", `${URL}/${name}`, object);
       else await this.#send("DELETE", `${URL}/${name}`, { apiVersion: "v1", kind: "DeleteOptions", preconditions: { uid } });
     }
-    this.#isStart = false;
+    this.#repairedRelease = release;
     return true;
   }
   async #send(method: "POST" | "PUT" | "DELETE", url: string, body: object): Promise<void> {

@@ -3,7 +3,7 @@ import { ownersAfterUpdate } from "../../../kube/patch/index.ts";
 import { applyDefaults, toNormalForm } from "../../../kube/schema/index.ts";
 import { SYSTEM_MASTERS_GROUP, userOf } from "../chain/index.ts";
 import { keyOf, type NewObject, type Target, type Writer } from "../registry/index.ts";
-import type { ServedVersion } from "../resources/index.ts";
+import type { ResourceTable, ServedVersion } from "../resources/index.ts";
 import { apiAddressIn } from "../services/index.ts";
 import { CREATED_TOGETHER_MAX } from "../storage/index.ts";
 import type { Api } from "../verbs/index.ts";
@@ -42,7 +42,9 @@ export interface BootstrapFacts {
 
 /** Creates the initial objects of a cluster. Masters do so concurrently; existing objects are left unchanged. */
 export async function bootstrap(api: Api, facts: BootstrapFacts): Promise<void> {
-  const ofRelease = [...namespaces(), ...(facts.keepsRoles ? [] : rightsObjects()), ...builtIn(facts.serviceCidrs)];
+  const ofRelease = [...namespaces(), ...(facts.keepsRoles ? [] : rightsObjects()), ...builtIn(facts.serviceCidrs)].filter((object) =>
+    isServed(api.table, object),
+  );
   for (let i = 0; i < ofRelease.length; i += CREATED_TOGETHER_MAX) await together(api, ofRelease.slice(i, i + CREATED_TOGETHER_MAX));
   await inParallel(api, [...kubernetesService(facts), authentication(facts)]);
   if (facts.dualStack) await addSecondFamily(api);
@@ -60,7 +62,14 @@ export const keptObjects = (facts: BootstrapFacts): readonly KubeObject[] => [
   ...builtIn(facts.serviceCidrs).filter(({ kind }) => KEPT.includes(kind)),
   ...kubernetesService(facts),
 ];
-export const builtInApiServices = (): readonly KubeObject[] => builtIn().filter(({ kind }) => kind === "APIService");
+export const builtInApiServices = (table: ResourceTable): readonly KubeObject[] =>
+  builtIn().filter((object) => object.kind === "APIService" && isServed(table, object));
+/** Returns false for the APIService of a group that only a later release has. */
+function isServed({ rows }: ResourceTable, object: KubeObject): boolean {
+  if (object.kind !== "APIService") return true;
+  const { group = "" } = object["spec"] as { readonly group?: string };
+  return rows.some((row) => row.group === group && row.custom === undefined);
+}
 /** Roles and bindings, which are put right at a start. */
 export const rightsObjects = (): readonly KubeObject[] => BOOTSTRAP_ROLES.map((text) => parseJson(text) as KubeObject);
 /** Creates those that are missing; namespaces have to come first. */

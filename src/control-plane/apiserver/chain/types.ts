@@ -59,7 +59,11 @@ export interface EventToShare {
   /** Builds the object: at once, or when it is first used. */
   object(): KubeObject;
 }
-export type ApiResponse = ApiBytes | StreamResponse<ByteSink>;
+export interface ApiStream extends StreamResponse<ByteSink> {
+  /** The stream is a watch that begins with all objects, and is worth compressing. */
+  readonly isWatchList?: boolean;
+}
+export type ApiResponse = ApiBytes | ApiStream;
 export interface ApiBytes extends BytesResponse {
   /** Replaces the bytes for a client that wants a value, which then owns it. */
   readonly value?: Json | undefined;

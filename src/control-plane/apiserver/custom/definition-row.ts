@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kube/meta/index.ts";
+import { isObject, type KubeObject } from "../../../kube/meta/index.ts";
 import type { ResourceRow, Strategy } from "../resources/index.ts";
 import { definitionErrors, definitionStatusErrors, definitionUpdateErrors, schemasOf } from "./checks/definition.ts";
 import { someSchema } from "./checks/props.ts";
@@ -14,7 +14,7 @@ export function definitionRow(row: ResourceRow): ResourceRow {
     ownMetadata: true,
     validate: definitionErrors,
     validateUpdate: definitionUpdateErrors,
-    warnings: formatWarnings,
+    warnings: (object, old) => [...formatWarnings(object, old), ...setWarnings(object).difference(setWarnings(old))],
     defaultPropagation: "none",
     prepareForCreate: (object, context) => {
       prepareForCreate?.(object, context);
@@ -52,6 +52,18 @@ function unknownFormats(crd: KubeObject): readonly string[] {
       return false;
     });
   return found;
+}
+
+/** Warns about sets of objects or arrays, whose items neither server-side apply nor CEL can compare. */
+function setWarnings(crd: KubeObject | undefined): ReadonlySet<string> {
+  const schemas = crd === undefined ? [] : schemasOf(specOf(crd));
+  const hasSetOf = (type: string): boolean =>
+    schemas.some((schema) =>
+      someSchema(schema, (p) => p["x-kubernetes-list-type"] === "set" && isObject(p["items"]) && p["items"]["type"] === type),
+    );
+  const warningOf = (type: string): string =>
+    `x-kubernetes-list-type: set for items of type "${type}" is not supported by server-side apply or CEL validation rules`;
+  return new Set(["array", "object"].filter(hasSetOf).map(warningOf));
 }
 
 /**

@@ -134,7 +134,7 @@ export class CrdTracker {
     const definition = servedDefinition(crd, decode, this.#parts.converterOf(crd));
     const shape = encodeJson([crd.metadata.uid, crd.metadata.generation, acceptedNames(crd), definition === undefined]);
     const signature = `${shape} ${definition?.isTerminating} ${definition?.digest}`;
-    const isTerminating = isTrue(crd, "Terminating");
+    const isTerminating = crd.metadata.deletionTimestamp !== undefined || isTrue(crd, "Terminating");
     const retirement = old?.shape === shape ? old.retirement : new Retirement(object.revision);
     const row = old?.signature === signature ? old.row : definition && customRow(definition, this.#parts.rules, retirement);
     this.#known.set(name, {

@@ -1,3 +1,4 @@
+import { RELEASE_RECORD_KEY } from "../../../kube/meta/index.ts";
 import { builtinRows } from "../resources/index.ts";
 import { type GroupResource, nameOf } from "./config.ts";
 
@@ -12,7 +13,8 @@ const BY_PREFIX: ReadonlyMap<string, GroupResource> = new Map(
  * ports of services, count as the core group's, as Kubernetes has it.
  */
 export function resourceAt(key: string): GroupResource | undefined {
-  if (!key.startsWith(ROOT)) return undefined;
+  // No client can write the record of the release again, so it would become unreadable when an old key is removed.
+  if (!key.startsWith(ROOT) || key === RELEASE_RECORD_KEY) return undefined;
   const [first = "", second = ""] = key.slice(ROOT.length).split("/", 2);
   const known = BY_PREFIX.get(`${ROOT}${first}/`) ?? BY_PREFIX.get(`${ROOT}${first}/${second}/`);
   return known ?? (first.includes(".") ? { group: first, resource: second } : { group: "", resource: first });

@@ -5,6 +5,7 @@ import { BODY_BYTES_MAX } from "../verbs/index.ts";
 import { LIMITS } from "./limits.ts";
 import { type AllowedPages, guardPages } from "./pages.ts";
 import type { Handle } from "./types.ts";
+import { withWatchCompression } from "./watch-gzip.ts";
 import { withWatchSockets } from "./watch-socket.ts";
 
 export interface ListenerOptions extends Pick<HttpOptions, "tls" | "clock"> {
@@ -22,6 +23,6 @@ const BODY_ERRORS: BodyErrors = {
 /** The API on one or more sockets, one of them perhaps inherited and shared with other masters. */
 export function listen({ handle, pages, tls, clock }: ListenerOptions, at: readonly ListenAt[]): Promise<readonly Listener[]> {
   // Requests from sockets lack `identity`, which therefore reads as undefined.
-  const guarded = guardPages(pages ?? { hosts: [], origins: [] }, withWatchSockets(handle)) as HttpHandle;
+  const guarded = guardPages(pages ?? { hosts: [], origins: [] }, withWatchCompression(withWatchSockets(handle))) as HttpHandle;
   return listenHttp({ tls, clock, limits: LIMITS, errors: BODY_ERRORS, handle: guarded }, at);
 }

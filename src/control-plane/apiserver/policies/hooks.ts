@@ -3,6 +3,7 @@ import type { Clock } from "../../../lib/host/index.ts";
 import type { AdmissionReader, AdmissionRequest } from "../admission/index.ts";
 import type { Authorizer } from "../chain/index.ts";
 import type { ResourceRow, ResourceTable } from "../resources/index.ts";
+import { REVIEW_RESOURCES } from "../validation/index.ts";
 import { GROUP, nameOf, specOf, textAt } from "./read.ts";
 
 export interface PolicyParts {
@@ -13,10 +14,15 @@ export interface PolicyParts {
   readonly clock: Clock;
   /** Incremented whenever a policy or a binding is written or deleted. */
   readonly changes: () => number;
+  readonly staticObjects?: StaticObjects | undefined;
 }
+/** Returns the objects of one kind that come from files, sorted by name. */
+export type StaticObjects = (kind: string) => readonly KubeObject[];
+
 export interface Hook {
   readonly policy: KubeObject;
   readonly bindings: readonly KubeObject[];
+  readonly isStatic: boolean;
 }
 
 type Which = "validating" | "mutating";
@@ -36,46 +42,32 @@ export class Hooks {
   get areNone(): boolean {
     return this.#known?.all.length === 0 && this.#known.at === this.#parts.changes();
   }
-  async now(): Promise<readonly Hook[]> {
+  /** Policies of the API do not apply to policies, so that a bad one can always be deleted. Those from files do, and come first. */
+  async applyingTo({ group, resource }: ResourceRow): Promise<readonly Hook[]> {
     const at = this.#parts.changes();
-    if (this.#known?.at !== at) this.#known = { at, all: await hooksOf(this.#parts.reader, this.#which) };
-    return this.#known.all;
+    if (this.#known?.at !== at) this.#known = { at, all: await listHooks(this.#parts, this.#which) };
+    const { all } = this.#known;
+    return group === GROUP && !resource.endsWith("webhookconfigurations") ? all.filter(({ isStatic }) => isStatic) : all;
   }
 }
-async function hooksOf(reader: AdmissionReader, which: Which): Promise<readonly Hook[]> {
+
+async function listHooks({ reader, staticObjects = () => [] }: PolicyParts, which: Which): Promise<readonly Hook[]> {
+  const kind = which === "mutating" ? "MutatingAdmissionPolicy" : "ValidatingAdmissionPolicy";
+  const fromFiles = bindPolicies(staticObjects(kind), staticObjects(`${kind}Binding`), true);
   const bindings = await reader.list(GROUP, `${which}admissionpolicybindings`, "");
-  if (bindings.length === 0) return [];
-  const byPolicy = new Map<string, KubeObject[]>();
-  for (const binding of bindings) {
-    const name = textAt(specOf(binding), "policyName");
-    const others = byPolicy.get(name);
-    if (others === undefined) byPolicy.set(name, [binding]);
-    else others.push(binding);
-  }
-  const policies = await reader.list(GROUP, `${which}admissionpolicies`, "");
+  const policies = bindings.length === 0 ? [] : await reader.list(GROUP, `${which}admissionpolicies`, "");
+  return [...fromFiles, ...bindPolicies(policies, bindings, false)];
+}
+
+function bindPolicies(policies: readonly KubeObject[], bindings: readonly KubeObject[], isStatic: boolean): readonly Hook[] {
+  const byPolicy = Map.groupBy(bindings, (binding) => textAt(specOf(binding), "policyName"));
   return policies.flatMap((policy) => {
     const bound = byPolicy.get(nameOf(policy));
-    return bound === undefined ? [] : [{ policy, bindings: bound }];
+    return bound === undefined ? [] : [{ policy, bindings: bound, isStatic }];
   });
 }
 
-/**
- * Policies do not apply to policies, so that a bad one can always be deleted. Reviews are exempt too: otherwise access decisions would
- * depend on themselves.
- */
-const EXEMPT = new Set([
-  `${GROUP}/validatingadmissionpolicies`,
-  `${GROUP}/validatingadmissionpolicybindings`,
-  `${GROUP}/mutatingadmissionpolicies`,
-  `${GROUP}/mutatingadmissionpolicybindings`,
-  "authentication.k8s.io/selfsubjectreviews",
-  "authentication.k8s.io/tokenreviews",
-  "authorization.k8s.io/localsubjectaccessreviews",
-  "authorization.k8s.io/selfsubjectaccessreviews",
-  "authorization.k8s.io/selfsubjectrulesreviews",
-  "authorization.k8s.io/subjectaccessreviews",
-]);
-export const isExempt = ({ group, resource }: ResourceRow): boolean => EXEMPT.has(`${group}/${resource}`);
+export const isReview = ({ group, resource }: ResourceRow): boolean => REVIEW_RESOURCES.has(`${resource}.${group}`);
 
 export const ignoresErrors = (policy: KubeObject): boolean => specOf(policy)["failurePolicy"] === "Ignore";
 /** What a refusal calls the object. */

@@ -6,7 +6,7 @@ import { validatingAdmissionPolicy } from "./validating.ts";
 export { type Condition, compileConditions } from "./compiled.ts";
 export { conditionsMet } from "./conditions.ts";
 export { Decisions } from "./decisions.ts";
-export type { PolicyParts } from "./hooks.ts";
+export { isReview, type PolicyParts, type StaticObjects } from "./hooks.ts";
 export { type MatchParts, namespaceMatches, objectMatches, ruleFor, type Seen } from "./matching.ts";
 export { GROUP, nameOf, objectAt, objectsAt, textAt } from "./read.ts";
 export { Rounds } from "./rounds.ts";

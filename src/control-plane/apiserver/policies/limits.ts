@@ -8,3 +8,5 @@ export const MESSAGE_BYTES_MAX = 5 * 1024;
 export const ANNOTATION_BYTES_MAX = 10 * 1024;
 /** Evaluations of one policy to find the authorizations it needs. Each finds at least one; usually the cost limit ends this earlier. */
 export const AUTHORIZATION_ROUNDS_MAX = 200;
+/** An audit annotation lists at most this many failed validations, as in Kubernetes. */
+export const AUDITED_FAILURES_MAX = 50;

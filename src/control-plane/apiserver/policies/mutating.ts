@@ -6,7 +6,7 @@ import { type MutatingPolicy, type Mutation, mutatingPolicy } from "./compiled.t
 import { conditionsMet } from "./conditions.ts";
 import { Decisions } from "./decisions.ts";
 import { Evaluation, type Subject } from "./evaluation.ts";
-import { type Hook, Hooks, ignoresErrors, isExempt, type PolicyParts, refusedName } from "./hooks.ts";
+import { type Hook, Hooks, ignoresErrors, isReview, type PolicyParts, refusedName } from "./hooks.ts";
 import { POLICY_COST_MAX } from "./limits.ts";
 import type { Seen } from "./matching.ts";
 import { patched, untyped } from "./patches.ts";
@@ -35,7 +35,7 @@ export function mutatingAdmissionPolicy(parts: PolicyParts): AdmissionPlugin {
   const rounds = new WeakMap<AdmissionRequest, Rounds>();
   const hooks = new Hooks(parts, "mutating");
   const mutated = async (request: AdmissionRequest): Promise<void> => {
-    const bound = await hooks.now();
+    const bound = await hooks.applyingTo(request.row);
     if (bound.length === 0) return;
     const { invocations, problems } = await selected(request, parts, bound);
     const dispatch = new Dispatch(request, parts, rounds.get(request) ?? new Rounds());
@@ -45,7 +45,7 @@ export function mutatingAdmissionPolicy(parts: PolicyParts): AdmissionPlugin {
   };
   return {
     name: "MutatingAdmissionPolicy",
-    concerns: ({ row }) => !isExempt(row),
+    concerns: ({ row }) => !isReview(row),
     admit: (request) => (request.operation === "DELETE" || hooks.areNone ? undefined : mutated(request)),
   };
 }

@@ -12,8 +12,8 @@ import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.ts";
 import { validatingPolicy } from "./compiled.ts";
 import { Decisions } from "./decisions.ts";
 import type { Subject } from "./evaluation.ts";
-import { type Hook, Hooks, ignoresErrors, isExempt, type PolicyParts, refusedName } from "./hooks.ts";
-import { ANNOTATION_BYTES_MAX } from "./limits.ts";
+import { type Hook, Hooks, ignoresErrors, isReview, type PolicyParts, refusedName } from "./hooks.ts";
+import { ANNOTATION_BYTES_MAX, AUDITED_FAILURES_MAX } from "./limits.ts";
 import { nameOf, specOf, textsAt } from "./read.ts";
 import { type Bound, type Misconfigured, Selection } from "./selection.ts";
 import { exposedNamespace, inVersion, namespaceOf, subjectOf } from "./subject.ts";
@@ -31,13 +31,14 @@ export function validatingAdmissionPolicy(parts: PolicyParts): AdmissionPlugin {
   const hooks = new Hooks(parts, "validating");
   return {
     name: "ValidatingAdmissionPolicy",
-    concerns: ({ row }) => !isExempt(row),
+    concerns: ({ row }) => !isReview(row),
     validate: (request) => (hooks.areNone ? undefined : asked(request, parts, hooks)),
   };
 }
 async function asked(request: AdmissionRequest, parts: PolicyParts, hooks: Hooks): Promise<void> {
   const dispatch = new Dispatch(request, parts);
-  for (const hook of await hooks.now()) await dispatch.hook(hook);
+  for (const hook of await hooks.applyingTo(request.row)) await dispatch.hook(hook);
+  if (dispatch.audited.length > 0) request.annotate?.(FAILURE_KEY, encodeJson(dispatch.audited.slice(0, AUDITED_FAILURES_MAX)));
   const [first] = dispatch.denials;
   if (first !== undefined) throw refusal(request, first);
 }
@@ -54,6 +55,7 @@ function refusal(request: AdmissionRequest, { policy, binding, message, reason }
 /** One request on its way through the policies. */
 class Dispatch {
   readonly denials: Denial[] = [];
+  readonly audited: JsonObject[] = [];
   readonly #request: AdmissionRequest;
   readonly #parts: PolicyParts;
   readonly #selection: Selection;
@@ -111,7 +113,7 @@ class Dispatch {
     if (action === "Deny") this.denials.push({ policy, binding, message, reason });
     const names = `ValidatingAdmissionPolicy '${nameOf(policy)}' with binding '${nameOf(binding)}'`;
     if (action === "Warn") this.#request.warn(`Validation failed for ${names}: ${message}`);
-    if (action === "Audit") this.#request.annotate?.(FAILURE_KEY, failureValue(policy, binding, message, i));
+    if (action === "Audit") this.audited.push(describeFailure(policy, binding, message, i));
   }
 
   #misconfigured({ policy, binding, why }: Misconfigured): void {
@@ -124,10 +126,9 @@ interface Denied extends Pick<Bound, "policy" | "binding"> {
 }
 
 const FAILURE_KEY = "validation.policy.admission.k8s.io/validation_failure";
-function failureValue(policy: KubeObject, binding: KubeObject, message: string, expressionIndex: number): string {
+function describeFailure(policy: KubeObject, binding: KubeObject, message: string, expressionIndex: number): JsonObject {
   const validationActions = [...textsAt(specOf(binding), "validationActions")];
-  const failure: JsonObject = { message, policy: nameOf(policy), binding: nameOf(binding), expressionIndex, validationActions };
-  return encodeJson([failure]);
+  return { message, policy: nameOf(policy), binding: nameOf(binding), expressionIndex, validationActions };
 }
 
 /** Values of several bindings and parameters under one key are joined, without duplicates. */

@@ -18,4 +18,5 @@ export { cachedReader } from "./reader.ts";
 export { groupResource } from "./refusals.ts";
 export { type NewObject, Registry } from "./registry.ts";
 export type { Deleted, Reservation, RowHooks, Saved, Target, Writer } from "./types.ts";
+export { deleteUndecodable } from "./unsafe-delete.ts";
 export type { Admit, Change } from "./write.ts";

@@ -51,10 +51,18 @@ export function unknownVersion(value: Bytes): string | undefined {
   if (isComplete(value)) return undefined;
   const format = formatOf(value);
   if (format !== "json" && format !== "protobuf") return undefined;
-  const { apiVersion = "", kind = "" } = format === "protobuf" ? protobufKind(value) : headOf(value);
+  const { apiVersion = "", kind = "" } = format === "protobuf" ? envelopeOf(value) : headOf(value);
   const gv = parseApiVersion(apiVersion);
   if (gv === undefined || kind === "" || kindSchema({ ...gv, kind }) !== undefined) return undefined;
   return builtinGroups().has(gv.group) ? `${apiVersion} ${kind}` : undefined;
+}
+/** A damaged envelope names no version. Its object stays in the cache, where requests for it fail and an unsafe deletion can remove it. */
+function envelopeOf(value: Bytes): ReturnType<typeof headOf> {
+  try {
+    return protobufKind(value);
+  } catch {
+    return {};
+  }
 }
 function headOf(value: Bytes): { readonly apiVersion?: string; readonly kind?: string } {
   const text = latin1(value.subarray(0, JSON_HEAD_BYTES));

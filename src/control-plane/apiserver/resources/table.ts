@@ -1,3 +1,4 @@
+import { type KubernetesRelease, LATEST_RELEASE } from "../../../kube/meta/index.ts";
 import type { ResourceRow, ServedVersion } from "./types.ts";
 
 export interface Found {
@@ -9,6 +10,7 @@ export interface Found {
 export class ResourceTable {
   readonly #rows = new Map<string, ResourceRow>();
   #generation = 0;
+  #release = LATEST_RELEASE;
 
   constructor(rows: readonly ResourceRow[]) {
     for (const row of rows) this.set(row);
@@ -19,6 +21,18 @@ export class ResourceTable {
   }
   get rows(): readonly ResourceRow[] {
     return [...this.#rows.values()];
+  }
+  /** The built-in rows are those of this release. */
+  get release(): KubernetesRelease {
+    return this.#release;
+  }
+  /** Replaces the built-in rows, which come before custom rows and hide those of the same name. */
+  setBuiltIn(rows: readonly ResourceRow[], release: KubernetesRelease): void {
+    const custom = this.rows.filter((row) => row.custom !== undefined);
+    this.#rows.clear();
+    this.#release = release;
+    for (const row of rows) this.set(row);
+    for (const row of custom) if (this.row(row.group, row.resource) === undefined) this.set(row);
   }
   set(row: ResourceRow): void {
     this.#rows.set(`${row.group}/${row.resource}`, row);

@@ -51,6 +51,8 @@ export interface DeleteOptions {
   readonly orphanDependents?: boolean;
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
   readonly dryRun?: readonly string[];
+  /** Asks to remove an object that cannot be decoded. */
+  readonly ignoreStoreReadErrorWithClusterBreakingPotential?: boolean;
 }
 
 /**
@@ -86,7 +88,7 @@ export interface Strategy {
   validate?(object: KubeObject, context?: Pick<WriteContext, "release">): readonly FieldError[];
   /** Called after the object's meta was checked against the old one's; `validate` is not called besides. */
   validateUpdate?(object: KubeObject, old: KubeObject, context: Pick<WriteContext, "warn" | "release" | "nowMs">): readonly FieldError[];
-  warnings?(object: KubeObject, old: KubeObject | undefined): readonly string[];
+  warnings?(object: KubeObject, old: KubeObject | undefined, context?: Pick<WriteContext, "release">): readonly string[];
   /** Called last on a valid object, before it is stored; changes `object`. */
   canonicalize?(object: KubeObject): void;
   grace?(object: KubeObject, options: DeleteOptions): Grace | undefined;

@@ -40,7 +40,11 @@ class Taken implements Reservation {
 /**
  * Allocates cluster IPs and node ports of services before the object is validated, and releases them if it is not written or is deleted.
  */
-export function serviceHooks(claims: Claims, ranges: () => Promise<readonly ServiceRange[]>): RowHooks {
+export function serviceHooks(
+  claims: Claims,
+  ranges: () => Promise<readonly ServiceRange[]>,
+  removeEndpoints: (service: KubeObject) => Promise<void> = async () => {},
+): RowHooks {
   const guarded = async (taken: Taken, work: () => Promise<void>): Promise<Reservation> => {
     try {
       await work();
@@ -64,6 +68,7 @@ export function serviceHooks(claims: Claims, ranges: () => Promise<readonly Serv
       });
     },
     afterDelete: async (object) => {
+      await removeEndpoints(object);
       const held = heldBy(specOf(object));
       await Promise.all([...held.ips.map((ip) => claims.releaseIp(ip)), ...held.ports.map((port) => claims.releasePort(port))]);
     },

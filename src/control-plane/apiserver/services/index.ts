@@ -1,4 +1,5 @@
 export { AddressKeeper } from "./address-keeper.ts";
 export { Claims } from "./claims.ts";
+export { endpointsRemover } from "./endpoints.ts";
 export { serviceHooks } from "./hooks.ts";
 export { apiAddressIn, clusterRanges, type PortRange } from "./ranges.ts";

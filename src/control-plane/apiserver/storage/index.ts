@@ -10,7 +10,7 @@ export { isDeadlineExceeded, RevisionCompacted, RevisionInFuture } from "./error
 export { deepFreeze, type Encoded } from "./handover.ts";
 export type { CacheChange } from "./history.ts";
 export { type FieldMatch, matchKey, matchLabel, matchNodeName } from "./indexed-fields.ts";
-export { spanOf } from "./keys.ts";
+export { resourceOf, spanOf } from "./keys.ts";
 export { CREATED_TOGETHER_MAX } from "./limits.ts";
 export { readPages } from "./pages.ts";
 export { prefixedStore } from "./prefixed.ts";

@@ -32,10 +32,9 @@ export async function proxyAction(x: Exchange, parts: StreamParts): Promise<ApiR
   return passedBack(sent.response, request, place, asked.prefix);
 }
 
-function placeOf({ info }: Exchange, parts: StreamParts): Promise<Place> {
-  const { reader } = parts;
+function placeOf({ info }: Exchange, { reader, pick }: StreamParts): Promise<Place> {
   if (info.resource === "pods") return podProxyPlace(reader, info.namespace, info.name);
-  if (info.resource === "services") return serviceProxyPlace(parts, info.namespace, info.name);
+  if (info.resource === "services") return serviceProxyPlace(reader, info.namespace, info.name, pick);
   return nodeProxyPlace(reader, info.name);
 }
 

@@ -24,11 +24,9 @@ export { serviceErrors as webhookServiceErrors, urlErrors as webhookUrlErrors } 
 export { readStub, STUB_PATH } from "./certificates/pod-certificate-request.ts";
 export { podCertificateStatusErrors } from "./certificates/pod-certificate-status.ts";
 export { clusterIpErrors } from "./core/service-ips.ts";
-export { enforceDeclarativeRules } from "./declarative/enforce.ts";
 export { dns1035Label as dns1035LabelErrors } from "./formats/names.ts";
 export { finalizerNameErrors, metaErrors, metaUpdateErrors, nameErrors } from "./meta.ts";
 export { appArmorField, appArmorKey } from "./pods/annotations.ts";
-export { boundMetadataErrors } from "./pods/parts.ts";
 export { qosClass } from "./pods/qos.ts";
 export { annotationErrors, labelErrors } from "./shared/labels.ts";
 export type { KindRules } from "./types.ts";
@@ -62,3 +60,4 @@ const ALL = indexByKind<KindRules | undefined>({
 });
 
 export const rulesOf = (group: string, kind: string): KindRules | undefined => ALL.get(`${group}/${kind}`);
+export { REVIEW_RESOURCES, STATIC_SUFFIX } from "./admission/reserved.ts";

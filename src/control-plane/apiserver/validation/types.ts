@@ -4,6 +4,8 @@ import type { KindTable } from "../../../kube/schema/index.ts";
 /** Only a rule that follows a feature gate needs it. Without it, the rules of the latest release apply. */
 export interface RuleContext {
   readonly release: KubernetesRelease;
+  /** The object comes from a folder of static manifests, and not from a request. */
+  readonly isStatic?: true;
 }
 
 /**
@@ -24,7 +26,7 @@ export interface KindRules {
   /** Rules of a write to a subresource: status, approval, resize, ephemeralcontainers, finalize. */
   readonly parts?: Readonly<Record<string, (object: KubeObject, old: KubeObject, context?: RuleContext) => readonly FieldError[]>>;
   /** Texts for `Warning:` headers. */
-  warnings?(object: KubeObject, old: KubeObject | undefined): readonly string[];
+  warnings?(object: KubeObject, old: KubeObject | undefined, context?: RuleContext): readonly string[];
   readonly partWarnings?: Readonly<Record<string, (object: KubeObject, old: KubeObject) => readonly string[]>>;
 }
 export type RulesTable = Partial<KindTable<KindRules>>;

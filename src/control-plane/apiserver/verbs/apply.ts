@@ -67,20 +67,22 @@ function asObject({ value, repeated }: ParsedYaml): Given {
   if (isObject(value)) return { value, repeated };
   const word = Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value === "string" ? "string" : "number";
   const why = `json: cannot unmarshal ${word} into Go value of type map[string]interface {}`;
-  throw badRequest(`error decoding YAML: error unmarshaling JSON: while decoding JSON: ${why}`);
+  throw badRequest(`error decoding patch: error unmarshaling JSON: while decoding JSON: ${why}`);
 }
 async function parsedAsYaml(x: Exchange, text: string): Promise<ParsedYaml> {
   try {
     return await parseYamlWithoutBlocking(x, text);
   } catch (error) {
-    throw yamlFailure(error);
+    if (!(error instanceof DecodeError)) throw error;
+    // Kubernetes converts the patch to JSON for the audit log first, unless it looks like JSON already.
+    const stage = looksLikeJson(text) ? "error decoding patch: error converting YAML to JSON" : "error encoding patch";
+    throw badRequest(`${stage}: ${error.message}`);
   }
 }
-const yamlFailure = (error: unknown): unknown =>
-  error instanceof DecodeError ? badRequest(`error decoding YAML: error converting YAML to JSON: ${error.message}`) : error;
+const looksLikeJson = (text: string): boolean => text.trimStart().startsWith("{");
 /** Most clients send JSON, which reads much faster; what repeats a key or is no JSON after all is read as YAML. */
 function parsedAsJson(text: string): ParsedYaml | undefined {
-  if (!text.trimStart().startsWith("{")) return undefined;
+  if (!looksLikeJson(text)) return undefined;
   try {
     const { value, repeated } = parseJsonText(text);
     return repeated.size > 0 ? undefined : { value: withoutExact(value), repeated: [] };
@@ -173,7 +175,7 @@ function tellRepeated(x: Exchange, { repeated }: Given, { fieldValidation }: Wri
   if (repeated.length === 0 || fieldValidation === "ignore") return;
   if (fieldValidation === "strict") {
     const problems = `yaml: unmarshal errors:\n  ${repeated.join("\n  ")}`;
-    throw badRequest(`error strict decoding YAML: error converting YAML to JSON: ${problems}`);
+    throw badRequest(`error strict decoding patch: error converting YAML to JSON: ${problems}`);
   }
   for (const text of repeated) x.warnings.add(text);
 }

@@ -5,7 +5,7 @@ import type { DeleteOptions } from "../resources/index.ts";
 import { FIELD_MANAGER_CHARACTERS_MAX } from "./limits.ts";
 
 const META = "meta.k8s.io";
-const optionsInvalid = (kind: string, errors: readonly FieldError[]) => invalidObject({ group: META, kind }, "", errors);
+export const optionsInvalid = (kind: string, errors: readonly FieldError[]) => invalidObject({ group: META, kind }, "", errors);
 
 export interface WriteOptions {
   readonly dryRun: boolean;
@@ -70,6 +70,10 @@ function dryRunErrors(values: readonly string[]): readonly FieldError[] {
 const fieldValidationErrors = (value: string): readonly FieldError[] =>
   ["", "Ignore", "Warn", "Strict"].includes(value) ? [] : [notSupported("fieldValidation", value, ["", "Ignore", "Strict", "Warn"])];
 
+export const UNSAFE_DELETION = "ignoreStoreReadErrorWithClusterBreakingPotential";
+/** These need the object, which an unsafe deletion cannot read. */
+const OPTIONS_OF_NORMAL_DELETION = ["propagationPolicy", "orphanDependents", "gracePeriodSeconds", "preconditions"] as const;
+
 const POLICIES = ["Foreground", "Background", "Orphan"];
 /** 422 for what no DELETE may ask. */
 export function checkDeleteOptions(o: DeleteOptions): DeleteOptions {
@@ -84,6 +88,8 @@ export function checkDeleteOptions(o: DeleteOptions): DeleteOptions {
     });
   }
   pushAll(errors, dryRunErrors(o.dryRun ?? []));
+  for (const name of o[UNSAFE_DELETION] ? OPTIONS_OF_NORMAL_DELETION : [])
+    if (o[name] !== undefined) errors.push(invalid(UNSAFE_DELETION, true, `cannot be set together with .${name}`));
   if (errors.length > 0) throw optionsInvalid("DeleteOptions", errors);
   return o;
 }
@@ -97,6 +103,7 @@ export function deleteOptionsOfQuery(query: URLSearchParams): DeleteOptions {
     ...(orphan === undefined ? {} : { orphanDependents: orphan }),
     ...(policy === null ? {} : { propagationPolicy: policy as NonNullable<DeleteOptions["propagationPolicy"]> }),
     ...(query.has("dryRun") ? { dryRun: query.getAll("dryRun") } : {}),
+    ...(booleanOption(query, UNSAFE_DELETION) && { [UNSAFE_DELETION]: true }),
   };
 }
 

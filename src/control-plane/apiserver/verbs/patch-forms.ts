@@ -45,18 +45,29 @@ import type { WriteOptions } from "./options.ts";
 /** The forms that change what is there; apply is another matter. */
 export type PatchForm = "json" | "merge" | "strategic";
 
-/** Text, or what it would read as. */
-type GivenBody = { readonly text: Uint8Array } | { readonly value: Json };
-/** A value is read as text only where that says more. */
-export function givenBody({ request }: Exchange): Soon<GivenBody> {
-  const { value } = request;
-  return value === undefined ? request.body().then((text) => ({ text })) : { value };
+/** Returns a copy of the patch that the caller may change, because a write that has lost a race applies the patch again. */
+type ReadPatch = () => ParsedText;
+
+/** Throws if the text is no JSON. Kubernetes reports that before it reads the object. */
+export function parsePatch(text: Uint8Array): ReadPatch {
+  const parse = (): ParsedText => parseJsonText(utf8Text(text));
+  try {
+    const unused = [parse()];
+    return () => unused.pop() ?? parse();
+  } catch (error) {
+    throw error instanceof DecodeError ? badRequest("invalid JSON patch") : error;
+  }
 }
 
-/** A patch that is not parsed yet: the object is looked up first, because a missing object is reported before an invalid patch. */
+/** A client in this process may pass a value instead of text. */
+export function readPatch({ request }: Exchange): Soon<ReadPatch> {
+  const { value } = request;
+  return value === undefined ? request.body().then(parsePatch) : () => ({ value: copyJson(value), repeated: NO_REPEATED_KEYS });
+}
+
 export interface GivenPatch {
   readonly form: PatchForm;
-  readonly body: GivenBody;
+  readonly read: ReadPatch;
   readonly options: WriteOptions;
 }
 /** What a patch made of an object, before anything is checked. */
@@ -84,11 +95,9 @@ export function patchedAs(x: Exchange, kind: KindSchema, current: KubeObject, pa
   );
 }
 
-function applyPatchForm(current: Json, kind: KindSchema, { form, body, options }: GivenPatch): Outcome {
+function applyPatchForm(current: Json, kind: KindSchema, { form, read, options }: GivenPatch): Outcome {
   const isChecked = options.fieldValidation !== "ignore";
-  // A value may be asked again, after a lost race: what comes of it has its own.
-  const parsed =
-    "value" in body ? { value: copyJson(body.value), repeated: NO_REPEATED_KEYS } : parse(utf8Text(body.text), form, isChecked);
+  const parsed = read();
   const problems = !isChecked ? [] : form === "json" ? jsonPatchProblems(parsed).map((p) => `json patch ${p}`) : repeatedFields(parsed);
   try {
     if (form === "strategic") {
@@ -105,15 +114,6 @@ function applyPatchForm(current: Json, kind: KindSchema, { form, body, options }
 }
 const DECODING = "error decoding patch: ";
 
-function parse(text: string, form: PatchForm, isChecked: boolean): ParsedText {
-  try {
-    return parseJsonText(text);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    if (form === "merge" && !isChecked) throw badRequest("Invalid JSON Patch");
-    throw badRequest(`${form === "strategic" || !isChecked ? "" : DECODING}${error.message}`);
-  }
-}
 function patchObject(value: Json, prefix: string): JsonObject {
   if (value === null) return {};
   if (isObject(value)) return value;

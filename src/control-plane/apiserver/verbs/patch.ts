@@ -6,7 +6,7 @@ import { applyVerb } from "./apply.ts";
 import { type Exchange, targetOf } from "./exchange.ts";
 import { unknownFormat } from "./negotiation.ts";
 import { type WriteOptions, writeOptions } from "./options.ts";
-import { type GivenPatch, givenBody, type PatchForm, patchedObject } from "./patch-forms.ts";
+import { type GivenPatch, type PatchForm, patchedObject, readPatch } from "./patch-forms.ts";
 import { outputOf } from "./respond.ts";
 import { checkName, checkNamespace, owners, saved, write } from "./write.ts";
 
@@ -26,8 +26,9 @@ export async function patchVerb(x: Exchange): Promise<ApiResponse> {
     const body = await x.request.body();
     return applyVerb(x, { body, options: options(), output });
   }
-  const given = givenBody(x);
-  const patch: GivenPatch = { form, body: given instanceof Promise ? await given : given, options: options() };
+  const checkedOptions = options();
+  const read = readPatch(x);
+  const patch: GivenPatch = { form, read: read instanceof Promise ? await read : read, options: checkedOptions };
   const merge = (live: KubeObject | undefined): Soon<KubeObject> => patched(x, live as KubeObject, patch);
   return saved(x, await write(x, patch.options, { on: "object", merge, keepsLive: true }), output);
 }

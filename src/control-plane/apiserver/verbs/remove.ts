@@ -1,15 +1,15 @@
-import { badRequest, type KubeObject, type StatusError } from "../../../kube/meta/index.ts";
+import { badRequest, invalid, type KubeObject, type StatusError } from "../../../kube/meta/index.ts";
 import { DecodeError, kindSchema, readBody } from "../../../kube/schema/index.ts";
 import type { Soon } from "../../../lib/host/index.ts";
 import type { ApiResponse } from "../chain/index.ts";
-import { type Deleted, deleteObject, fromStored, getStorageCodec } from "../registry/index.ts";
+import { type Deleted, deleteObject, deleteUndecodable, fromStored, getStorageCodec } from "../registry/index.ts";
 import type { DeleteOptions } from "../resources/index.ts";
 import { admitMutating, validating } from "./admit.ts";
 import { yamlBodyOf } from "./body.ts";
 import { type Exchange, targetOf, writerOf } from "./exchange.ts";
 import { list, listResponse } from "./list.ts";
 import { bodyFormat } from "./negotiation.ts";
-import { checkDeleteOptions, deleteOptionsOfQuery, listOptions } from "./options.ts";
+import { checkDeleteOptions, deleteOptionsOfQuery, listOptions, optionsInvalid, UNSAFE_DELETION } from "./options.ts";
 import { objectResponse, outputOf, valueResponse } from "./respond.ts";
 
 /** A body with options, of meta.k8s.io or of the kind's own group; or the query's. */
@@ -49,6 +49,7 @@ const ORPHANS_BY_DEFAULT =
 export async function deleteVerb(x: Exchange): Promise<ApiResponse> {
   const output = outputOf(x);
   const options = await deleteOptions(x);
+  if (options[UNSAFE_DELETION]) return valueResponse(x, (await deleteUnsafely(x, options)) as never, { ...output, as: "object" }, 200);
   await admitDeletion(x, x.info.name, options);
   const deleted = await deleteOne(x, options, x.info.name);
   const code = deleted.kind === "pending" && options.orphanDependents === false ? 202 : 200;
@@ -57,6 +58,21 @@ export async function deleteVerb(x: Exchange): Promise<ApiResponse> {
   }
   const [object] = await fromStored(x.found.row, x.found.version, [deleted.object], x.work);
   return objectResponse(x, object as KubeObject, output, code);
+}
+
+/** It needs a verb of its own, because it bypasses finalizers and admission. */
+async function deleteUnsafely(x: Exchange, options: DeleteOptions) {
+  x.annotate?.("apiserver.k8s.io/unsafe-delete-ignore-read-error", "");
+  await x.api.authorize?.(x, "unsafe-delete-ignore-read-errors");
+  await deleteUndecodable(x.api.registry, targetOf(x), writerOf(x, { fieldManager: "", dryRun: isDryRun(options) }));
+  return {
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: {},
+    status: "Success",
+    details: { name: x.info.name, kind: x.found.row.kind },
+    code: 200,
+  };
 }
 
 const isDryRun = (options: DeleteOptions): boolean => (options.dryRun ?? []).length > 0;
@@ -90,6 +106,10 @@ export async function deleteCollectionVerb(x: Exchange): Promise<ApiResponse> {
   const output = outputOf(x);
   const selection = listOptions(x.info.query, false);
   const options = await deleteOptions(x);
+  if (options[UNSAFE_DELETION])
+    throw optionsInvalid(OPTIONS, [
+      invalid(UNSAFE_DELETION, true, "is not allowed with DELETECOLLECTION, try again after removing the option"),
+    ]);
   // Admission knows no names here: the whole collection is deleted by one request.
   await admitDeletion(x, "", options);
   const listed = await list(x, selection);

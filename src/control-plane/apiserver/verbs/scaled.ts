@@ -7,7 +7,7 @@ import { type Exchange, managerOf } from "./exchange.ts";
 import type { WriteOptions } from "./options.ts";
 import { writeOf } from "./ownership.ts";
 import { patchFormOf } from "./patch.ts";
-import { patchedAs } from "./patch-forms.ts";
+import { parsePatch, patchedAs } from "./patch-forms.ts";
 
 /** A write of the Scale over an object: what was sent, of which kind it is, and where the object has its replicas. */
 export interface ScaleWrite {
@@ -55,7 +55,7 @@ async function written(x: Exchange, shown: KubeObject, write: Write, how: ScaleW
   const { sent, body, options } = how;
   if (sent !== undefined) return ownersAfterUpdate(shown, sent, write);
   const form = patchFormOf(x);
-  if (form !== "apply") return ownersAfterUpdate(shown, patchedAs(x, how.kind, shown, { form, body: { text: body }, options }), write);
+  if (form !== "apply") return ownersAfterUpdate(shown, patchedAs(x, how.kind, shown, { form, read: parsePatch(body), options }), write);
   if (!x.found.version.schema().protobuf) throw customScale();
   return appliedAs(write, shown, await parseApplied(x, utf8Text(body)), options);
 }

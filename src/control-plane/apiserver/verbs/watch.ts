@@ -41,7 +41,14 @@ export async function watchVerb(x: Exchange): Promise<ApiResponse> {
   const begin = await beginning(x, options);
   if (begin.kind === "state" && (!filter.selectsEverything || isConverted(x))) await readAhead(x, prefixOf(targetOf(x)), filter.term);
   const headers = new Map<string, string | readonly string[]>([["content-type", streamType(output)], ...warningHeaders(x.warnings)]);
-  return { kind: "stream", code: 200, headers, start: (sink) => new Watch(x, { output, options, filter, begin }, sink).start() };
+  const isWatchList = options.sendInitialEvents === true && options.bookmarks;
+  return {
+    kind: "stream",
+    code: 200,
+    headers,
+    isWatchList,
+    start: (sink) => new Watch(x, { output, options, filter, begin }, sink).start(),
+  };
 }
 const streamType = (output: Output): string => (output.format === "json" ? MEDIA_TYPES.json : `${MEDIA_TYPES[output.format]};stream=watch`);
 

@@ -829,7 +829,7 @@ export interface CSIDriverSpec {
   readonly seLinuxMount: boolean;
   readonly nodeAllocatableUpdatePeriodSeconds?: number;
   readonly serviceAccountTokenInSecrets?: boolean;
-  readonly preventPodSchedulingIfMissing: boolean;
+  readonly preventPodSchedulingIfMissing?: boolean;
 }
 export interface CSINodeSpec {
   readonly drivers: readonly CSINodeDriver[];
@@ -1089,7 +1089,7 @@ export interface TokenRequestSpec {
   readonly audiences: readonly string[] | null;
   readonly expirationSeconds: number;
   readonly boundObjectRef: BoundObjectReference | null;
-  readonly attestations?: Readonly<Record<string, readonly string[]>>;
+  readonly attestations?: Readonly<Record<string, AttestationValue>>;
 }
 export interface TokenRequestStatus {
   readonly token: string;
@@ -2073,6 +2073,9 @@ export interface BoundObjectReference {
   readonly name?: string;
   readonly uid?: string;
 }
+export interface AttestationValue {
+  readonly items: readonly string[] | null;
+}
 export interface ConfigMapNodeConfigSource {
   readonly namespace: string;
   readonly name: string;
@@ -2412,7 +2415,7 @@ export interface RollingUpdateDeployment {
 }
 export interface RollingUpdateStatefulSetStrategy {
   readonly partition: number;
-  readonly maxUnavailable: number | string;
+  readonly maxUnavailable?: number | string;
 }
 export interface ObjectMetricSource {
   readonly describedObject: CrossVersionObjectReference;

@@ -300,12 +300,16 @@ export interface FinishUpgradeResponse {
   newestVersion: number;
   raised: boolean;
   blockers: readonly string[];
+  kubernetes: string;
+  kubernetesIsBehind: boolean;
 }
 export interface FinishUpgradeResponseInit {
   readonly clusterVersion?: number | undefined;
   readonly newestVersion?: number | undefined;
   readonly raised?: boolean | undefined;
   readonly blockers?: readonly string[] | undefined;
+  readonly kubernetes?: string | undefined;
+  readonly kubernetesIsBehind?: boolean | undefined;
 }
 export const FinishUpgradeResponse = {
   encode(m: FinishUpgradeResponseInit, w: Writer = Writer.create()): Writer {
@@ -313,10 +317,12 @@ export const FinishUpgradeResponse = {
     if (m.newestVersion) w.uint32(16).uint32(m.newestVersion);
     if (m.raised) w.uint32(24).bool(m.raised);
     if (m.blockers) for (const x of m.blockers) w.uint32(34).string(x);
+    if (m.kubernetes) w.uint32(42).string(m.kubernetes);
+    if (m.kubernetesIsBehind) w.uint32(48).bool(m.kubernetesIsBehind);
     return w;
   },
   decode(r: Reader, end: number = r.len): FinishUpgradeResponse {
-    const m: FinishUpgradeResponse = { clusterVersion: 0, newestVersion: 0, raised: false, blockers: [] };
+    const m: FinishUpgradeResponse = { clusterVersion: 0, newestVersion: 0, raised: false, blockers: [], kubernetes: "", kubernetesIsBehind: false };
     const blockers: string[] = [];
     while (r.pos < end) {
       const tag = r.uint32();
@@ -332,6 +338,12 @@ export const FinishUpgradeResponse = {
           break;
         case 34:
           blockers.push(r.string());
+          break;
+        case 42:
+          m.kubernetes = r.string();
+          break;
+        case 48:
+          m.kubernetesIsBehind = r.bool();
           break;
         default:
           r.skipType(tag & 7);

@@ -1,7 +1,7 @@
 import { type ApiServerOptions, type Auditor, type RunningApiServer, startApiServer } from "../../../control-plane/apiserver/index.ts";
 import type { Disposers } from "../../../lib/host/index.ts";
 import { logExceededLimits } from "../../../lib/wire/socket/index.ts";
-import { type Files, followFiles } from "../api/api-files.ts";
+import { type Files, followFiles, followManifests } from "../api/api-files.ts";
 
 export interface ApiConfig extends ApiServerOptions {
   readonly audit?: Auditor | undefined;
@@ -26,7 +26,10 @@ export async function assembleApi(
   });
   disposers.use(api);
   if (audit !== undefined) api.measure(() => audit.families());
-  if (files !== undefined && identity !== undefined)
-    for (const file of followFiles(files, { api, identity, host: { clock, log }, followsEncryption })) disposers.use(file);
+  if (files !== undefined && identity !== undefined) {
+    const following = { api, identity, host: { clock, log }, followsEncryption };
+    for (const file of [...followFiles(files, following), ...followManifests(options.admission?.manifests ?? [], following)])
+      disposers.use(file);
+  }
   return { ...api, stop: disposers.dispose };
 }

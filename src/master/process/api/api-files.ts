@@ -3,6 +3,7 @@ import {
   type ApiServerIdentity,
   type FileAuthorizer,
   FollowedFile,
+  type ManifestDirectory,
   parseAuthentication,
   parseAuthorization,
   parseEncryption,
@@ -62,4 +63,27 @@ export function followFiles(files: Files, { api, identity, host, followsEncrypti
   for (const file of followsEncryption ? [...others, ...encryption] : others) file.start();
   api.measure(() => [...others, ...encryption].flatMap((file) => file.families()));
   return [...others, ...encryption];
+}
+
+/** Gives admission the new contents of its folders of static manifests when they change. */
+export function followManifests(
+  directories: readonly ManifestDirectory[],
+  { api, identity, host }: Omit<Following, "followsEncryption">,
+): readonly FollowedFile[] {
+  const followed = directories.map((directory) => {
+    const { plugin, path, contents: text } = directory;
+    const access = { read: () => directory.read(), use: (contents: string) => directory.use(contents) };
+    return new FollowedFile({ ...host, ...access, kind: "manifest_admission", labels: { plugin }, path, text, identity });
+  });
+  for (const file of followed) file.start();
+  // A metric must appear only once on the page, with the samples of all plugins.
+  api.measure(() =>
+    [
+      ...Map.groupBy(
+        followed.flatMap((file) => file.families()),
+        ({ name }) => name,
+      ).values(),
+    ].map((families) => families.reduce((merged, { lines }) => ({ ...merged, lines: [...merged.lines, ...lines] }))),
+  );
+  return followed;
 }

@@ -68,6 +68,8 @@ export type ApiThreadCommand =
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
   /** Makes the thread reload its private keys and certificates. `serial` is a request ID. */
   | { readonly kind: "keys"; readonly serial: number }
+  /** Responds to the event "versionWanted". Once an upgrade is finished, no master of an earlier release can take part any more. */
+  | { readonly kind: "version"; readonly isUpgradeFinished: boolean }
   /** Makes /readyz fail, while all requests are still served. */
   | { readonly kind: "reportUnready" }
   /** Makes the API server finish its requests and release its Leases. The event "drained" follows. */
@@ -78,6 +80,8 @@ export type ApiThreadCommand =
 export type ApiThreadEvent =
   /** Reports a stage of the thread's lifecycle. "loaded" is the first stage, and means that its modules have been imported. */
   | { readonly kind: "loaded" | "listening" | "ready" | "drained" | "stopped" }
+  /** The API server needs the cluster version, to decide which release of Kubernetes it may serve. */
+  | { readonly kind: "versionWanted" }
   | { readonly kind: "failed"; readonly message: string }
   /** The thread has bound the front URL's socket, or has closed it if `fd` is undefined. */
   | { readonly kind: "front"; readonly fd: number | undefined }

@@ -2,6 +2,7 @@ import { portsOfCluster } from "../../../cluster/processes/index.ts";
 import type { AuditWebhookSettings, ClusterSpec, MasterSpec } from "../../../cluster/settings/index.ts";
 import { Auditor, type AuditWebhook, parsePolicy, parseTracing } from "../../../control-plane/apiserver/index.ts";
 import { readKubeconfig } from "../../../kube/client/index.ts";
+import { findRelease } from "../../../kube/meta/release/index.ts";
 import type { Host } from "../../../lib/host/index.ts";
 import { readText } from "../../../lib/host/text/index.ts";
 import type { ApiConfig } from "../api-assembly/index.ts";
@@ -46,6 +47,7 @@ export function buildApiConfig(settings: ApiSettings, host: ApiHost, auditLog: s
     historyMs: settings.historyMs,
     eventTtlMs: settings.eventTtlMs,
     masterPorts: portsOfCluster({ masters: [], ...settings }),
+    release: settings.kubernetes === undefined ? undefined : findRelease(settings.kubernetes),
     dualStack: settings.dualStack ?? false,
     audit: audit && new Auditor({ ...host, ...audit, file: auditLog }),
   } satisfies Partial<ApiConfig>;

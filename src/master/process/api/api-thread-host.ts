@@ -83,6 +83,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   const [listening, ready, drained, stopped] = [deferred(), deferred(), deferred(), deferred()];
   let { frontFd } = args;
   let isStopping = false;
+  let reportVersion = (): void => {};
   const injector = new InjectorProxy(sendCommand);
   const keyReloader = new KeyReloader(sendCommand);
   const eventHandlers: { readonly [K in ApiThreadEvent["kind"]]: (event: Extract<ApiThreadEvent, { readonly kind: K }>) => void } = {
@@ -91,6 +92,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     ready: () => ready.resolve(),
     drained: () => drained.resolve(),
     stopped: () => stopped.resolve(),
+    versionWanted: () => reportVersion(),
     failed: ({ message }) => listening.reject(new Error(message)),
     // The thread has bound or closed the socket of the shared API address.
     front: ({ fd }) => {
@@ -114,6 +116,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   const listen = async ({ member, methods, nowMs }: StoreServices): Promise<void> => {
     // Calls run as root: the API server does its own authorization, and must keep working after `etcdctl auth enable`.
     serveThread({ port: mainPort, methods, nowMs, statusOf, user: "root" });
+    reportVersion = () => sendCommand({ kind: "version", isUpgradeFinished: member.versions.cluster >= member.versions.newest });
     // Tell the thread that the store is ready, and which gRPC method paths it serves.
     sendCommand({ kind: "begin", paths: methods.map((m) => m.path), ...readLinkState(member, []) });
     subscriptions.push(...forwardMemberState(member, sendCommand));

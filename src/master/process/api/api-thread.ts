@@ -143,6 +143,13 @@ let links: MirroredLinks | undefined;
 let apiPromise: Promise<ServedApi> | undefined;
 const apiStartWaiters: ((api: Promise<ServedApi>) => void)[] = [];
 
+let receiveVersion: ((isUpgradeFinished: boolean) => void) | undefined;
+const isUpgradeFinished = (): Promise<boolean> =>
+  new Promise((resolve) => {
+    receiveVersion = resolve;
+    postEvent({ kind: "versionWanted" });
+  });
+
 /** `paths` lists the store's gRPC method paths. Calls to the store identify a method by its index in this list. */
 function startApi({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind: "begin" }>): Promise<ServedApi> {
   // The offset is in shared memory, so that `trimast clock` can shift the wall clock while this thread runs.
@@ -153,6 +160,7 @@ function startApi({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind
     health,
     injector,
     links,
+    isUpgradeFinished,
     etcd: new EtcdStub(new ThreadCalls({ port: store, paths, nowMs: () => clock.monotonicMs() })),
     host: { clock, log: createForwardingLog(), random: createNodeRandom() },
     // The "front" is the API address that all masters share. `fd` is its listening socket, or undefined once that is closed.
@@ -208,6 +216,8 @@ mainThread.on("message", (command: ApiThreadCommand) => {
       return void respondToInjectorRequest(command);
     case "keys":
       return void reloadKeys(command.serial);
+    case "version":
+      return receiveVersion?.(command.isUpgradeFinished);
     case "reportUnready":
       return void apiPromise?.then((api) => api.reportUnready()).catch(() => {});
     case "drain":

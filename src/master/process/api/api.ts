@@ -8,6 +8,7 @@ import type { Links } from "../../../cluster/processes/index.ts";
 import { isLoopback, toApiBindUrl, VERSION } from "../../../cluster/settings/index.ts";
 import type { Advertised, ApiServerIdentity, RunningApiServer } from "../../../control-plane/apiserver/index.ts";
 import type { Injector } from "../../../faults/injector/index.ts";
+import { LATEST_RELEASE, PREVIOUS_RELEASE } from "../../../kube/meta/release/index.ts";
 import { omitUndefined } from "../../../lib/base/index.ts";
 import { Disposers, endpointOf } from "../../../lib/host/index.ts";
 import { hostPort } from "../../../lib/http/index.ts";
@@ -41,6 +42,8 @@ export interface ServeApiOptions extends ApiArguments {
   readonly injector: Injector;
   /** Reports which other masters the store member has a peer connection to. */
   readonly links: Links;
+  /** Until this resolves with true, the cluster may have masters that serve only the previous release of Kubernetes. */
+  readonly isUpgradeFinished: () => Promise<boolean>;
   /** The services of the runtime environment: the clock, the logger and the random number generator. */
   readonly host: ApiHost;
   /** Called with the file descriptor when this master binds the shared address, and with undefined when it releases it. */
@@ -106,7 +109,11 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   const listen = [ownAddress, ...(sharedFd === undefined || othersAlreadyAccept ? [] : [{ fd: sharedFd }])];
   // `health.sickness` is the reason why the store member is unhealthy, or undefined if it is healthy.
   const storeHealth = { isSick: () => health.sickness !== undefined, isSlow: () => health.isSlow === true };
-  const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, ...storeHealth }, disposers);
+  const newestRelease = async () => ((await options.isUpgradeFinished()) ? LATEST_RELEASE : PREVIOUS_RELEASE);
+  const api = await assembleApi(
+    { ...config, newestRelease, electionMs: settings.store?.electionMs, etcd, listen, injector, ...storeHealth },
+    disposers,
+  );
   disposers.use(reloadCertificatesPeriodically({ readPki: () => readPki(clusterDir), keys: activeKeys, api, host }));
   // Serve the endpoint that `trimast join` calls to add a machine to the cluster.
   serveJoin(api, { etcd, links, dataDir: clusterDir, host });

@@ -8,9 +8,9 @@ export const STORAGE_VERSION = "3.7.0";
 
 /**
  * The newest cluster version that this binary supports. New clusters start at this version, and existing ones keep theirs
- * until `finishUpgrade` is called.
+ * until `finishUpgrade` is called. Version 3 changes nothing in the store. It locks out the masters that lack Kubernetes 1.37.
  */
-export const SUPPORTED_CLUSTER_VERSION = 2;
+export const SUPPORTED_CLUSTER_VERSION = 3;
 /**
  * From this cluster version on, the quota and the minimum lease TTL come from the Raft log instead of local flags.
  * Binaries that support only older cluster versions can then no longer join.

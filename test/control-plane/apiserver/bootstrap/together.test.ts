@@ -53,7 +53,7 @@ test("a checked creation would make the same of the objects of a release", async
   await bootstrap(api, facts);
   const stored = new Map((await allStored()).map((one) => [one.key, one]));
   const checked = new Registry(new ObjectStore(ModelApi.open(), clock));
-  const ofRelease = [...keptObjects(facts), ...rightsObjects(), ...builtInApiServices()].filter(
+  const ofRelease = [...keptObjects(facts), ...rightsObjects(), ...builtInApiServices(table)].filter(
     ({ kind }) => !["Service", "Endpoints", "EndpointSlice"].includes(kind),
   );
   expect(ofRelease.length).toBeGreaterThan(170);

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { podStatus } from "../../../../src/control-plane/apiserver/resources/pods.ts";
 import type { Exchange } from "../../../../src/control-plane/apiserver/verbs/exchange.ts";
 import type { WriteOptions } from "../../../../src/control-plane/apiserver/verbs/options.ts";
-import { type PatchForm, patchedObject } from "../../../../src/control-plane/apiserver/verbs/patch-forms.ts";
+import { type PatchForm, parsePatch, patchedObject } from "../../../../src/control-plane/apiserver/verbs/patch-forms.ts";
 import type { KubeObject, StatusError } from "../../../../src/kube/meta/index.ts";
 import { kindSchema } from "../../../../src/kube/schema/index.ts";
 
@@ -20,7 +20,7 @@ async function patched(form: PatchForm, body: string, fieldValidation: WriteOpti
   const x = { found: { row, version }, warnings } as unknown as Exchange;
   const options: WriteOptions = { dryRun: false, fieldManager: "", fieldValidation, force: undefined };
   try {
-    const object = await patchedObject(x, LIVE, { form, body: { text: Buffer.from(body) }, options });
+    const object = await patchedObject(x, LIVE, { form, read: parsePatch(Buffer.from(body)), options });
     return { object, warnings: [...warnings], status: undefined };
   } catch (error) {
     const { code, message = "" } = (error as StatusError).status;
@@ -42,7 +42,7 @@ describe("a status patch", () => {
   const patchedPod = async (patch: object): Promise<KubeObject> => {
     const x = { found: { row: podRow, version: podVersion }, part: podStatus, warnings: new Set() } as unknown as Exchange;
     const options: WriteOptions = { dryRun: false, fieldManager: "", fieldValidation: "warn", force: undefined };
-    return patchedObject(x, live, { form: "strategic", body: { text: Buffer.from(JSON.stringify(patch)) }, options });
+    return patchedObject(x, live, { form: "strategic", read: parsePatch(Buffer.from(JSON.stringify(patch))), options });
   };
 
   test("leaves everything else as it is stored: it is everybody's", async () => {

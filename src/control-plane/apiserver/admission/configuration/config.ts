@@ -1,7 +1,8 @@
-import { type Json, KUBERNETES_RELEASE } from "../../../../kube/meta/index.ts";
+import type { Json } from "../../../../kube/meta/index.ts";
 import { parseStrictYaml } from "../../../../kube/schema/index.ts";
 import { readConfiguration, Section } from "../../authentication/index.ts";
 import { type AdmissionSettings, PLUGIN_NAMES } from "../index.ts";
+import type { ManifestPlugin } from "../manifests/index.ts";
 import { eventLimitsOf, imagePolicyOf, limitedResourcesOf, nodeSelectorsOf, tolerationsOf } from "./plugins.ts";
 import { podSecurityOf } from "./pod-security.ts";
 
@@ -12,6 +13,8 @@ export interface AdmissionFile extends Omit<AdmissionSettings, "enabled" | "disa
   /** Kubeconfigs with the credentials for webhooks, as they are written. */
   readonly mutatingUsersAt?: string;
   readonly validatingUsersAt?: string;
+  /** These are the folders of static manifests, as they are written. */
+  readonly manifestsAt?: readonly { readonly plugin: ManifestPlugin; readonly path: string }[];
   /** Plugins that have settings. */
   readonly named: readonly string[];
 }
@@ -21,24 +24,15 @@ export interface Source {
   readonly at: string;
 }
 
-/** Not in Kubernetes' default set either: its feature gate is off. */
-const MANIFESTS = `staticManifestsDir reads policies and webhooks from files, which Kubernetes ${KUBERNETES_RELEASE} does behind a feature gate that is off`;
-function manifestsOf(source: Source): Section {
-  const section = new Section(source.value, ["apiVersion", "kind", "kubeConfigFile", "staticManifestsDir"], source.at);
-  if (section.text("staticManifestsDir") !== "") section.refuseField("staticManifestsDir", `leave it out: ${MANIFESTS}`);
-  return section;
-}
-const webhooksOf =
-  (key: "mutatingUsersAt" | "validatingUsersAt") =>
+/** Reads the settings of one of the four plugins that can take policies or webhooks from files. */
+const readConfigurable =
+  (plugin: ManifestPlugin, credentialsKey?: "mutatingUsersAt" | "validatingUsersAt") =>
   (source: Source): Partial<AdmissionFile> => {
-    const file = manifestsOf(source).text("kubeConfigFile");
-    return file === "" ? {} : { [key]: file };
+    const section = new Section(source.value, ["apiVersion", "kind", "kubeConfigFile", "staticManifestsDir"], source.at);
+    const [file, path] = [section.text("kubeConfigFile"), section.text("staticManifestsDir")];
+    if (file !== "" && credentialsKey === undefined) section.refuseField("kubeConfigFile", "leave it out: policies ask no server");
+    return { ...(file !== "" && credentialsKey && { [credentialsKey]: file }), manifestsAt: path === "" ? [] : [{ plugin, path }] };
   };
-function policiesOf(source: Source): Partial<AdmissionFile> {
-  const section = manifestsOf(source);
-  if (section.text("kubeConfigFile") !== "") section.refuseField("kubeConfigFile", "leave it out: policies ask no server");
-  return {};
-}
 
 const READERS: Readonly<Record<string, (source: Source) => Partial<AdmissionFile>>> = {
   PodSecurity: (source) => ({ podSecurity: podSecurityOf(source) }),
@@ -47,20 +41,20 @@ const READERS: Readonly<Record<string, (source: Source) => Partial<AdmissionFile
   EventRateLimit: (source) => ({ eventLimits: eventLimitsOf(source) }),
   ImagePolicyWebhook: imagePolicyOf,
   ResourceQuota: (source) => ({ limitedResources: limitedResourcesOf(source) }),
-  MutatingAdmissionWebhook: webhooksOf("mutatingUsersAt"),
-  ValidatingAdmissionWebhook: webhooksOf("validatingUsersAt"),
-  MutatingAdmissionPolicy: policiesOf,
-  ValidatingAdmissionPolicy: policiesOf,
+  MutatingAdmissionWebhook: readConfigurable("MutatingAdmissionWebhook", "mutatingUsersAt"),
+  ValidatingAdmissionWebhook: readConfigurable("ValidatingAdmissionWebhook", "validatingUsersAt"),
+  MutatingAdmissionPolicy: readConfigurable("MutatingAdmissionPolicy"),
+  ValidatingAdmissionPolicy: readConfigurable("ValidatingAdmissionPolicy"),
 };
 
 /**
- * Reads an AdmissionConfiguration (Kubernetes 1.36). `read` returns the text of a file that it names, relative to itself. Throws
+ * Reads an AdmissionConfiguration. `read` returns the text of a file that it names, relative to itself. Throws
  * AuthenticationConfigError.
  */
 export function parseAdmission(text: string, file: string, read: (path: string) => string): AdmissionFile {
   const top = readConfiguration(text, file, "AdmissionConfiguration", ["plugins"]);
   const named: string[] = [];
-  const all = top.sections("plugins", ["name", "path", "configuration"]).map((plugin) => {
+  const all = top.sections("plugins", ["name", "path", "configuration"]).map((plugin): Partial<AdmissionFile> => {
     const name = plugin.requiredText("name", "name a plugin");
     if (!PLUGIN_NAMES.includes(name)) plugin.refuseField("name", `there is no plugin ${name}`);
     if (named.includes(name)) plugin.refuseField("name", `${name} is there twice`);
@@ -70,7 +64,8 @@ export function parseAdmission(text: string, file: string, read: (path: string) 
     const reader = READERS[name];
     return reader === undefined ? plugin.refuse(`${name} takes no settings: leave them out`) : reader(source);
   });
-  return { named, ...Object.assign({}, ...all) } as AdmissionFile;
+  const manifestsAt = all.flatMap((settings) => settings.manifestsAt ?? []);
+  return { named, ...Object.assign({}, ...all), manifestsAt } as AdmissionFile;
 }
 
 /** As in Kubernetes, settings in the file itself come before those of a path. */

@@ -20,7 +20,14 @@ export function admissionSettings(chosen: Chosen, file: AdmissionFile = { named:
   }
   const both = chosen.enabled.find((name) => chosen.disabled.includes(name));
   if (both !== undefined) refuse(`enableAdmissionPlugins and disableAdmissionPlugins both name ${both}`);
-  const { named, imagePolicyAt: _image, mutatingUsersAt: _mutating, validatingUsersAt: _validating, ...settings } = file;
+  const {
+    named,
+    manifestsAt: _manifests,
+    imagePolicyAt: _image,
+    mutatingUsersAt: _mutating,
+    validatingUsersAt: _validating,
+    ...settings
+  } = file;
   const unused = named.find((name) => !isEnabled(chosen, name));
   if (unused !== undefined) refuse(`admissionConfig has settings of ${unused}, which does not run: name it in enableAdmissionPlugins`);
   for (const [name, setting] of Object.entries(NEEDED))

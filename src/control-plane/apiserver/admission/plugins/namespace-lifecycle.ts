@@ -11,7 +11,7 @@ export function namespaceLifecycle(reader: AdmissionReader): AdmissionPlugin {
   return {
     name: "NamespaceLifecycle",
     concerns: (writes) =>
-      writes.operation === "DELETE" ? isNamespaces(writes) : writes.operation !== "CONNECT" && writes.row.namespaced && !areReviews(writes),
+      writes.operation === "DELETE" ? isNamespaces(writes) : writes.operation === "CREATE" && writes.row.namespaced && !areReviews(writes),
     admit: (request) => {
       if (isNamespaces(request)) {
         if (!IMMORTAL.has(request.name)) return;
@@ -21,7 +21,6 @@ export function namespaceLifecycle(reader: AdmissionReader): AdmissionPlugin {
       if (request.namespace === "") return;
       return whenAvailable(reader.get("", "namespaces", "", request.namespace), (namespace) => {
         checkNamespace(request, namespace);
-        if (request.operation !== "CREATE") return;
         const revision = Number(namespace.metadata.resourceVersion);
         request.createWithin?.({ ...NAMESPACES, name: request.namespace, revision, check: (current) => checkNamespace(request, current) });
       });
@@ -31,7 +30,7 @@ export function namespaceLifecycle(reader: AdmissionReader): AdmissionPlugin {
 const NAMESPACES = { group: "", resource: "namespaces" } as const;
 function checkNamespace(request: AdmissionRequest, namespace: KubeObject | undefined): asserts namespace is KubeObject {
   if (!namespace) throw notFound(NAMESPACES, request.namespace);
-  if (request.operation === "CREATE" && namespace.metadata.deletionTimestamp) throw terminating(request);
+  if (namespace.metadata.deletionTimestamp) throw terminating(request);
 }
 const isNamespaces = ({ row }: WriteKind): boolean => row.group === "" && row.resource === "namespaces";
 const areReviews = ({ row }: WriteKind): boolean => row.group === "authorization.k8s.io" && row.resource === "localsubjectaccessreviews";

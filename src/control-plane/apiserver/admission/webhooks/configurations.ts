@@ -1,7 +1,7 @@
 import { ExpressionCompiler } from "../../../../kube/expressions/index.ts";
 import type { Json, JsonObject, KubeObject } from "../../../../kube/meta/index.ts";
 import type { Soon } from "../../../../lib/host/index.ts";
-import { type Condition, compileConditions, GROUP, nameOf, objectAt, objectsAt, textAt } from "../../policies/index.ts";
+import { type Condition, compileConditions, GROUP, nameOf, objectAt, objectsAt, type StaticObjects, textAt } from "../../policies/index.ts";
 import type { ClientConfig } from "../../webhooks/index.ts";
 import type { AdmissionReader } from "../types.ts";
 import { TIMEOUT_SECONDS } from "./limits.ts";
@@ -15,6 +15,8 @@ export interface Hook {
   /** Its place among all webhooks of its sort. */
   readonly index: number;
   readonly configuration: string;
+  /** It comes from a file, and not from the API. */
+  readonly isStatic: boolean;
   readonly name: string;
   readonly client: ClientConfig;
   readonly rules: readonly JsonObject[];
@@ -32,16 +34,18 @@ export interface Hook {
   readonly told: Set<string>;
 }
 
-/** All webhooks of one sort, by their configurations' names. A configuration counts as soon as it is visible. */
+/** All webhooks of one sort, those from files first, and then by their configurations' names. A configuration counts as soon as it is visible. */
 export class Configurations {
   readonly #reader: AdmissionReader;
   readonly #which: Which;
   readonly #changes: () => number;
+  readonly #staticObjects: StaticObjects;
   #known: { readonly at: number; readonly all: readonly Hook[] } | undefined;
   /** By the stored object: conditions are compiled again only if their own configuration changed. */
   readonly #hooks = new WeakMap<KubeObject, readonly Omit<Hook, "index">[]>();
   /** `changes`: a number that grows whenever a configuration is written or deleted. */
-  constructor(reader: AdmissionReader, which: Which, changes: () => number) {
+  constructor(reader: AdmissionReader, which: Which, changes: () => number, staticObjects: StaticObjects = () => []) {
+    this.#staticObjects = staticObjects;
     this.#reader = reader;
     this.#which = which;
     this.#changes = changes;
@@ -58,12 +62,15 @@ export class Configurations {
   async #read(at: number): Promise<readonly Hook[]> {
     const found = await this.#reader.list(GROUP, `${this.#which}webhookconfigurations`, "");
     const sorted = [...found].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
-    const all = sorted.flatMap((configuration) => this.#hooksOf(configuration)).map((hook, index) => ({ ...hook, index }));
+    const fromFiles = this.#staticObjects(this.#which === "mutating" ? "MutatingWebhookConfiguration" : "ValidatingWebhookConfiguration");
+    const all = [...fromFiles.flatMap((one) => this.#hooksOf(one, true)), ...sorted.flatMap((one) => this.#hooksOf(one, false))].map(
+      (hook, index) => ({ ...hook, index }),
+    );
     this.#known = { at, all };
     return all;
   }
-  #hooksOf(configuration: KubeObject): readonly Omit<Hook, "index">[] {
-    const made = this.#hooks.get(configuration) ?? hooksOf(configuration);
+  #hooksOf(configuration: KubeObject, isStatic: boolean): readonly Omit<Hook, "index">[] {
+    const made = this.#hooks.get(configuration) ?? hooksOf(configuration, isStatic);
     this.#hooks.set(configuration, made);
     return made;
   }
@@ -72,7 +79,7 @@ export class Configurations {
 const COMPILER = new ExpressionCompiler({ variables: false });
 const CONDITION = { params: false, authorizer: true, patches: false } as const;
 
-function hooksOf(configuration: KubeObject): readonly Omit<Hook, "index">[] {
+function hooksOf(configuration: KubeObject, isStatic: boolean): readonly Omit<Hook, "index">[] {
   const seen = new Map<string, number>();
   return objectsAt(configuration as JsonObject, "webhooks").map((hook) => {
     const name = textAt(hook, "name");
@@ -80,7 +87,8 @@ function hooksOf(configuration: KubeObject): readonly Omit<Hook, "index">[] {
     seen.set(name, repeats + 1);
     const versions = (hook["admissionReviewVersions"] ?? []) as readonly Json[];
     return {
-      id: `${nameOf(configuration)}/${name}/${repeats}`,
+      id: `${isStatic ? "manifest/" : ""}${nameOf(configuration)}/${name}/${repeats}`,
+      isStatic,
       configuration: nameOf(configuration),
       name,
       client: (objectAt(hook, "clientConfig") ?? {}) as ClientConfig,

@@ -1,7 +1,7 @@
 import { type Clock, type Soon, TimeSlicer, whenAvailable } from "../../../../lib/host/index.ts";
 import type { Authorizer } from "../../chain/index.ts";
-import { Decisions, GROUP, inVersion, matchParts, type Seen } from "../../policies/index.ts";
-import type { ResourceRow, ResourceTable } from "../../resources/index.ts";
+import { Decisions, GROUP, inVersion, isReview, matchParts, type Seen, type StaticObjects } from "../../policies/index.ts";
+import { type ResourceRow, type ResourceTable, releaseOfRow } from "../../resources/index.ts";
 import type { AdmissionReader, AdmissionRequest } from "../types.ts";
 import type { CallerParts } from "./caller.ts";
 import type { Configurations } from "./configurations.ts";
@@ -16,13 +16,11 @@ export interface WebhookPluginParts extends Omit<CallerParts, "metrics"> {
   readonly clock: Clock;
   /** Incremented whenever a configuration of webhooks is written or deleted. */
   readonly changes: () => number;
+  readonly staticObjects?: StaticObjects | undefined;
 }
 
-/** What could lock out its own repair: a webhook that fails must not guard the configurations. */
-const CONFIGURATIONS = new Set(
-  ["webhookconfigurations", "admissionpolicies", "admissionpolicybindings"].flatMap((r) => [`mutating${r}`, `validating${r}`]),
-);
-export const isSent = ({ row }: { readonly row: ResourceRow }): boolean => row.group !== GROUP || !CONFIGURATIONS.has(row.resource);
+export const isSent = ({ row }: { readonly row: ResourceRow }): boolean =>
+  !isReview(row) || !releaseOfRow(row).isOn("ExcludeAdmissionWebhookVirtualResources");
 
 /** Runs `dispatch` with the webhooks whose rules name the request. Answers at once if there are none. */
 export function dispatched(
@@ -34,7 +32,8 @@ export function dispatched(
   return whenAvailable(configurations.now(), (hooks) => {
     const { table, reader, authorizers, clock } = parts;
     const match = matchParts(table, reader);
-    const found = fitting(hooks, request, match);
+    // A failing webhook of the API must not guard the configurations, or it would prevent its own repair.
+    const found = fitting(request.row.group === GROUP ? hooks.filter(({ isStatic }) => isStatic) : hooks, request, match);
     if (found.length === 0) return undefined;
     return dispatch(found, { table, match, decisions: new Decisions(authorizers, request), turns: new TimeSlicer(clock) });
   });

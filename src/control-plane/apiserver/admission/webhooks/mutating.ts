@@ -10,7 +10,7 @@ import { type Applying, applies, type Fitting } from "./selection.ts";
 
 /** MutatingWebhookConfigurations: one webhook after the other, each sees what the one before made of the object. */
 export function mutatingWebhooks(parts: WebhookPluginParts & CallerParts): AdmissionPlugin {
-  const configurations = new Configurations(parts.reader, "mutating", parts.changes);
+  const configurations = new Configurations(parts.reader, "mutating", parts.changes, parts.staticObjects);
   const caller = new Caller(parts, "mutating");
   // By request: both rounds are about one.
   const known = new WeakMap<AdmissionRequest, Rounds>();

@@ -6,7 +6,7 @@ import { type Applying, applies, type Fitting } from "./selection.ts";
 
 /** ValidatingWebhookConfigurations: all at once, and the first refusal in their order is returned. */
 export function validatingWebhooks(parts: WebhookPluginParts & CallerParts): AdmissionPlugin {
-  const configurations = new Configurations(parts.reader, "validating", parts.changes);
+  const configurations = new Configurations(parts.reader, "validating", parts.changes, parts.staticObjects);
   const caller = new Caller(parts, "validating");
   return {
     name: "ValidatingAdmissionWebhook",

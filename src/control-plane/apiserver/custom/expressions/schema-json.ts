@@ -2,7 +2,7 @@ import type { SchemaJson } from "../../../../kube/cel/index.ts";
 import type { Structural } from "../../../../kube/schema/index.ts";
 
 const TEXT: SchemaJson = { type: "string" };
-const META: SchemaJson = { type: "object", properties: { name: TEXT, generateName: TEXT } };
+const NAME_LENGTH_MAX = 253;
 
 const plain = new WeakMap<Structural, SchemaJson>();
 /** A node's schema in the form for expressions. Of a resource's header, they can only use kind, apiVersion, name and generateName. */
@@ -11,10 +11,15 @@ export function schemaJson(node: Structural, isResource: boolean): SchemaJson {
   plain.set(node, known);
   return isResource ? asResource(known) : known;
 }
-const asResource = (schema: SchemaJson): SchemaJson => ({
-  ...schema,
-  properties: { ...schema.properties, kind: TEXT, apiVersion: TEXT, metadata: META },
-});
+/** The limits of names lower the estimated cost of rules. A generated name has at least one character more than its prefix. */
+function asResource(schema: SchemaJson): SchemaJson {
+  const limit = (field: string, max: number): SchemaJson => ({
+    type: "string",
+    maxLength: Math.min(max, schema.properties?.["metadata"]?.properties?.[field]?.maxLength ?? max),
+  });
+  const properties = { name: limit("name", NAME_LENGTH_MAX), generateName: limit("generateName", NAME_LENGTH_MAX - 1) };
+  return { ...schema, properties: { ...schema.properties, kind: TEXT, apiVersion: TEXT, metadata: { type: "object", properties } } };
+}
 
 function made(node: Structural): SchemaJson {
   const inner = (s: Structural): SchemaJson => schemaJson(s, s.isEmbedded);

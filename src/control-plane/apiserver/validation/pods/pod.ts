@@ -15,21 +15,20 @@ import { metaErrors } from "../meta.ts";
 import { jsonDiff } from "../shared/diff.ts";
 import { child, field, list, objects, optionalWhole, text } from "../shared/read.ts";
 import { type Errors, inRange, NONE } from "../shared/rules.ts";
-import type { RuleContext } from "../types.ts";
 import { annotationUpdateErrors, appArmorAgreement, podAnnotationErrors, seccompAgreement } from "./annotations.ts";
 import { imagePadding } from "./containers.ts";
 import { withoutGatedChanges } from "./gated.ts";
 import type { PodOptions } from "./options.ts";
 import { tolerationErrors } from "./scheduling.ts";
 import { podSpecErrors } from "./spec.ts";
-import { podOptions } from "./tolerated.ts";
+import { toleratedOf } from "./tolerated.ts";
 
 type Annotations = { readonly [key: string]: string };
 export const specOf = (pod: KubeObject): JsonObject => child(pod, "spec") ?? {};
 export const annotationsOf = (pod: KubeObject): Annotations => pod.metadata.annotations ?? {};
-export const optionsFor = (pod: KubeObject, old: KubeObject | undefined, context?: RuleContext): PodOptions => ({
+export const optionsFor = (pod: KubeObject, old: KubeObject | undefined): PodOptions => ({
   meta: pod.metadata,
-  ...podOptions(context, old),
+  ...(old === undefined ? {} : toleratedOf(specOf(old), old.metadata)),
 });
 
 /** Annotations, the spec, and what holds for pods and not for templates. */
@@ -58,9 +57,9 @@ function tokenErrors(spec: JsonObject): Errors {
   );
 }
 
-export function createErrors(pod: KubeObject, context?: RuleContext): Errors {
+export function createErrors(pod: KubeObject): Errors {
   const spec = specOf(pod);
-  const errors: FieldError[] = [...podErrors(pod, optionsFor(pod, undefined, context))];
+  const errors: FieldError[] = [...podErrors(pod, optionsFor(pod, undefined))];
   if (list(spec, "ephemeralContainers").length > 0) errors.push(forbiddenField("spec.ephemeralContainers", "cannot be set on create"));
   if (text(spec, "nodeName") !== "" && list(spec, "schedulingGates").length > 0)
     errors.push(forbiddenField("spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
@@ -70,8 +69,8 @@ export function createErrors(pod: KubeObject, context?: RuleContext): Errors {
 const ONLY =
   "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
 
-export function updateErrors(pod: KubeObject, old: KubeObject, context?: RuleContext): Errors {
-  const options = optionsFor(pod, old, context);
+export function updateErrors(pod: KubeObject, old: KubeObject): Errors {
+  const options = optionsFor(pod, old);
   const [spec, was] = [specOf(pod), specOf(old)];
   const errors: FieldError[] = [
     ...wholePodErrors(pod, options),

@@ -33,5 +33,4 @@ export const findRelease = (name: string): KubernetesRelease | undefined => SERV
 
 export const KUBERNETES_MINOR = `${LATEST_MINOR}`;
 export const KUBERNETES_RELEASE = LATEST_RELEASE.name;
-export const MIN_COMPATIBILITY_MINOR = `${LATEST_MINOR - 1}`;
 export const KUBERNETES_VERSION = LATEST_RELEASE.version;

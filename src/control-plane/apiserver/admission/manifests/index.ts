@@ -1,0 +1,2 @@
+export { ManifestDirectory } from "./directory.ts";
+export type { ManifestFile, ManifestPlugin } from "./load.ts";

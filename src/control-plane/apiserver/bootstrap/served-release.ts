@@ -1,0 +1,89 @@
+import {
+  DEFAULT_NAMESPACE_KEY,
+  decideRelease,
+  formatReleaseRecord,
+  type KubernetesRelease,
+  LATEST_RELEASE,
+  parseReleaseRecord,
+  RELEASE_RECORD_KEY,
+  type ReleaseRecord,
+  ReleaseRefused,
+  releaseOfMinor,
+} from "../../../kube/meta/index.ts";
+import { utf8, utf8Text } from "../../../lib/base/index.ts";
+import { type Cacher, formatOf, type ObjectStore, resourceOf } from "../storage/index.ts";
+
+export interface ReleaseChoice {
+  /** The user asks for this release. By default a cluster keeps its release, and a new one gets the newest that it can serve. */
+  readonly release?: KubernetesRelease | undefined;
+  /** Resolves with the newest release that all masters support. The default is the latest one. */
+  readonly newestRelease?: (() => Promise<KubernetesRelease>) | undefined;
+}
+
+function requireRecord(value: Uint8Array): ReleaseRecord {
+  const record = parseReleaseRecord(utf8Text(value));
+  if (record === undefined)
+    throw new ReleaseRefused(`the key ${RELEASE_RECORD_KEY} is damaged, so the cluster's release of Kubernetes is unknown`);
+  return record;
+}
+
+/** Reads the release that the cluster serves from the store, and follows it when `finish-upgrade` or another API server raises it. */
+export class ServedRelease {
+  readonly #store: ObjectStore;
+  readonly #cacher: Cacher;
+  readonly #choice: ReleaseChoice;
+  readonly #listeners = new Set<(release: KubernetesRelease) => void>();
+  #current: KubernetesRelease | undefined;
+
+  constructor(store: ObjectStore, cacher: Cacher, choice: ReleaseChoice) {
+    this.#store = store;
+    this.#cacher = cacher;
+    this.#choice = choice;
+  }
+
+  /** It is undefined until `load` has finished. */
+  get current(): KubernetesRelease | undefined {
+    return this.#current;
+  }
+
+  /** Calls `listener` when the release becomes known, and whenever it rises. Returns a function that unsubscribes. */
+  subscribe(listener: (release: KubernetesRelease) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Call this when the cache is filled, and before any object is created. It can be repeated if the store fails. */
+  async load(): Promise<void> {
+    this.#raise(await this.#agree());
+    const follow = (): void => {
+      const stored = this.#cacher.get(RELEASE_RECORD_KEY);
+      if (stored !== undefined) this.#raise(releaseOfMinor(requireRecord(stored.value).minor));
+    };
+    this.#cacher.subscribe(resourceOf(RELEASE_RECORD_KEY), { change: follow, broken: follow });
+    follow();
+  }
+
+  /** A write is lost only to another master's, and the record never goes back, so this loop ends after a few rounds. */
+  async #agree(): Promise<KubernetesRelease> {
+    const { release: chosen, newestRelease } = this.#choice;
+    const newest = (await newestRelease?.()) ?? LATEST_RELEASE;
+    // A new cluster's record is stored before its namespaces, so the cache cannot have only those.
+    const namespace = this.#cacher.get(DEFAULT_NAMESPACE_KEY);
+    const hasOwnObjects = namespace !== undefined && formatOf(namespace.value) !== "protobuf";
+    let stored: { readonly value: Uint8Array; readonly revision: number } | undefined = this.#cacher.get(RELEASE_RECORD_KEY);
+    for (;;) {
+      const record = stored && requireRecord(stored.value);
+      const { release, store } = decideRelease({ record, hasOwnObjects, chosen, newest });
+      if (store === undefined) return release;
+      const written = await this.#store.update(RELEASE_RECORD_KEY, stored?.revision ?? 0, utf8(formatReleaseRecord(store)));
+      if (written.kind === "ok") return release;
+      stored = written.current;
+    }
+  }
+
+  #raise(release: KubernetesRelease): void {
+    if (release.minor <= (this.#current?.minor ?? 0)) return;
+    this.#current = release;
+    for (const listener of this.#listeners) listener(release);
+  }
+}
