@@ -351,7 +351,17 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   // The file that configures plugins.
   "control-plane/apiserver/admission/configuration": {
-    may: ["kube/meta", "kube/schema", "control-plane/apiserver/authentication", "control-plane/apiserver/admission"],
+    may: [
+      "control-plane/apiserver/admission/manifests",
+      "kube/meta",
+      "kube/schema",
+      "control-plane/apiserver/authentication",
+      "control-plane/apiserver/admission",
+    ],
+  },
+  // Policies and webhooks from files.
+  "control-plane/apiserver/admission/manifests": {
+    may: ["lib/base", "kube/meta", "kube/schema", "control-plane/apiserver/policies", "control-plane/apiserver/validation"],
   },
   // Webhooks that are asked about writes.
   "control-plane/apiserver/admission/webhooks": {
@@ -640,6 +650,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "control-plane/apiserver": {
     may: [
+      "control-plane/apiserver/admission/manifests",
       "kube/secrets",
       "lib/base",
       "lib/host",
