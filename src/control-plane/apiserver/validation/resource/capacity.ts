@@ -1,5 +1,6 @@
 import {
   addQuantities,
+  asMilli,
   asWhole,
   compareQuantities,
   type FieldError,
@@ -8,85 +9,155 @@ import {
   invalid,
   type Json,
   type JsonObject,
+  type Quantity,
+  quantityOf,
   required,
+  scaledValue,
+  signOf,
 } from "../../../../kube/meta/index.ts";
-import { pushAll } from "../../../../lib/base/index.ts";
 import { REQUEST_OPTIONS_MAX } from "../limits.ts";
 import { quantity } from "../shared/quantities.ts";
 import { child, field, has, list } from "../shared/read.ts";
-import { type Errors, NONE } from "../shared/rules.ts";
+import { type Errors, NON_NEGATIVE, NONE } from "../shared/rules.ts";
 import { listErrors } from "./parts.ts";
 
-/** What shares of a device's capacity may be asked for. */
-const shown = (q: Json | undefined): string => String(q ?? "0");
-const isMore = (a: Json | undefined, b: Json | undefined): boolean => compareQuantities(quantity(shown(a)), quantity(shown(b))) > 0;
+export interface CapacityOptions {
+  /** The device may be allocated to several claims. */
+  readonly isShared: boolean;
+  /** Without this, amounts are rounded up to whole numbers before they are compared with a step or with each other. */
+  readonly allowsFractions: boolean;
+}
+/** These are the amounts that a request policy is checked against. */
+interface Policy extends Pick<CapacityOptions, "allowsFractions"> {
+  readonly capacity: Quantity;
+  readonly defaultAmount: Quantity;
+}
+interface Range {
+  readonly default: Quantity;
+  readonly min: Quantity;
+  readonly max: Quantity | undefined;
+  readonly step: Quantity | undefined;
+}
 
-function optionsErrors(options: readonly Json[], usual: Json, all: Json | undefined, path: string): Errors {
-  const unsorted = options.flatMap((option, i) =>
-    i > 0 && isMore(options[i - 1], option) ? [invalid(`${path}[${i}]`, shown(option), "values must be sorted in ascending order")] : NONE,
-  );
-  const each = listErrors(options, {
-    path,
-    max: REQUEST_OPTIONS_MAX,
-    rules: (option, at) =>
-      isMore(option, all) ? [invalid(at, shown(option), `option is larger than capacity value: ${shown(all)}`)] : NONE,
-    key: (option) => asWhole(quantity(shown(option))).toString(),
+const INT64_MAX = 2n ** 63n - 1n;
+const amountOf = (value: Json | undefined): Quantity => quantity(String(value ?? "0"));
+const isMore = (a: Quantity, b: Quantity): boolean => compareQuantities(a, b) > 0;
+const isMultipleOfPower = (amount: Quantity, exponent: number): boolean =>
+  compareQuantities(amount, quantityOf(scaledValue(amount, exponent), exponent)) === 0;
+const amountError = (path: string, amount: Quantity, detail: string): FieldError => invalid(path, formatQuantity(amount), detail);
+/** The error is about `amount`, and its text ends with `limit`. */
+const errorIf = (isWrong: boolean, path: string, amount: Quantity, detail: string, limit: Quantity): Errors =>
+  isWrong ? [amountError(path, amount, `${detail}: ${formatQuantity(limit)}`)] : NONE;
+
+/** Writes an amount without a suffix, with 0, 3, 6 or 9 decimals. */
+function decimalText(amount: Quantity): string {
+  const decimals = [0, 3, 6].find((count) => isMultipleOfPower(amount, -count)) ?? 9;
+  const units = scaledValue(amount, -decimals);
+  if (decimals === 0) return units.toString();
+  const digits = (units < 0n ? -units : units).toString().padStart(decimals + 1, "0");
+  return `${units < 0n ? "-" : ""}${digits.slice(0, -decimals)}.${digits.slice(-decimals)}`;
+}
+
+function validValuesErrors(values: readonly Quantity[], { capacity, defaultAmount, allowsFractions }: Policy, path: string): Errors {
+  const hasDefault = values.length <= REQUEST_OPTIONS_MAX && values.some((value) => compareQuantities(value, defaultAmount) === 0);
+  return [
+    ...values.flatMap((value, i) =>
+      isMore(values[i - 1] ?? value, value) ? [amountError(`${path}[${i}]`, value, "values must be sorted in ascending order")] : NONE,
+    ),
+    ...listErrors(values, {
+      path,
+      max: REQUEST_OPTIONS_MAX,
+      rules: (value, at) => errorIf(isMore(value, capacity), at, value, "option is larger than capacity value", capacity),
+      key: (value) => (allowsFractions ? decimalText(value) : asWhole(value).toString()),
+    }),
+    ...(hasDefault ? NONE : [amountError(path, defaultAmount, "default value is not valid according to the requestPolicy")]),
+  ];
+}
+
+function boundErrors({ default: defaultAmount, min, max }: Range, capacity: Quantity, path: string): Errors {
+  const errors = [
+    ...errorIf(isMore(min, capacity), `${path}.min`, min, "min is larger than capacity value", capacity),
+    ...errorIf(isMore(min, defaultAmount), `${path}.default`, defaultAmount, "default is less than min", min),
+  ];
+  if (max === undefined) return errors;
+  return [
+    ...errors,
+    ...errorIf(isMore(min, max), `${path}.max`, min, "min is larger than max", max),
+    ...errorIf(isMore(max, capacity), `${path}.max`, max, "max is larger than capacity value", capacity),
+    ...errorIf(isMore(defaultAmount, max), `${path}.default`, defaultAmount, "default is more than max", max),
+  ];
+}
+
+function checkEachAmount(range: Range, path: string, findFault: (amount: Quantity) => string | undefined): Errors {
+  return (["default", "min", "max", "step"] as const).flatMap((name) => {
+    const amount = range[name];
+    const fault = amount && findFault(amount);
+    return amount === undefined || fault === undefined ? NONE : [amountError(`${path}.${name}`, amount, fault)];
   });
-  const found = options.length <= REQUEST_OPTIONS_MAX && options.some((o) => !isMore(o, usual) && !isMore(usual, o));
-  return [
-    ...unsorted,
-    ...each,
-    ...(found ? NONE : [invalid(path, shown(usual), "default value is not valid according to the requestPolicy")]),
-  ];
+}
+const findMilliFault = (amount: Quantity): string | undefined =>
+  isMultipleOfPower(amount, -3) && BigInt.asIntN(64, asMilli(amount)) === asMilli(amount)
+    ? undefined
+    : "value cannot be represented as a milli value";
+function findInt64Fault(amount: Quantity): string | undefined {
+  if (signOf(amount) < 0) return NON_NEGATIVE;
+  return isMore(amount, quantityOf(INT64_MAX)) ? `must not be larger than ${INT64_MAX}` : undefined;
 }
 
-function stepErrors(value: Json, range: JsonObject, path: string): Errors {
-  const [least, step] = [field(range, "min"), field(range, "step")];
-  const size = asWhole(quantity(shown(step)));
-  // With a step of 0 Kubernetes panics with a division by zero, which its caller reports as an error of its own.
-  const fits = size !== 0n && (asWhole(quantity(shown(value))) - asWhole(quantity(shown(least)))) % size === 0n;
-  const why = `value is not a multiple of a given step (${shown(step)}) from (${shown(least)})`;
-  return fits ? NONE : [invalid(path, shown(value), why)];
+function stepErrors(
+  range: Range,
+  { capacity, isFractional }: { readonly capacity: Quantity; readonly isFractional: boolean },
+  path: string,
+): Errors {
+  const { min, step } = range;
+  if (step === undefined) return NONE;
+  const stepPath = `${path}.step`;
+  if (signOf(step) <= 0) return [amountError(stepPath, step, "must be greater than zero")];
+  const next = addQuantities(min, step);
+  const overshoot = errorIf(
+    isMore(next, capacity),
+    stepPath,
+    step,
+    `one step ${formatQuantity(next)} is larger than capacity value`,
+    capacity,
+  );
+  const overflows = isFractional ? NONE : checkEachAmount(range, path, findInt64Fault);
+  if (overflows.length > 0) return [...overshoot, ...overflows];
+  const toUnits = isFractional ? asMilli : asWhole;
+  const detail = `value is not a multiple of a given step (${formatQuantity(step)}) from (${formatQuantity(min)})`;
+  const offStep = [range.default, range.max].flatMap((amount) =>
+    amount === undefined || (toUnits(amount) - toUnits(min)) % toUnits(step) === 0n ? NONE : [amountError(stepPath, amount, detail)],
+  );
+  return [...overshoot, ...offStep];
 }
-function mostErrors(range: JsonObject, usual: Json, all: Json | undefined, path: string): Errors {
-  if (!has(range, "max")) return NONE;
-  const [least, most] = [field(range, "min"), field(range, "max")];
-  return [
-    ...(isMore(least, most) ? [invalid(path, shown(least), `min is larger than max: ${shown(most)}`)] : NONE),
-    ...(isMore(most, all) ? [invalid(path, shown(most), `max is larger than capacity value: ${shown(all)}`)] : NONE),
-    ...(isMore(usual, most) ? [invalid(path, shown(usual), `default is more than max: ${shown(most)}`)] : NONE),
-  ];
+
+function validRangeErrors(validRange: JsonObject, { capacity, defaultAmount, allowsFractions }: Policy, path: string): Errors {
+  const [min, max, step] = ["min", "max", "step"].map((name) => (has(validRange, name) ? amountOf(field(validRange, name)) : undefined));
+  if (min === undefined) return [required(`${path}.min`, "required when validRange is defined")];
+  const range = { default: defaultAmount, min, max, step };
+  const isFractional = allowsFractions && Object.values(range).some((amount) => amount !== undefined && !isMultipleOfPower(amount, 0));
+  const tooFine = isFractional ? checkEachAmount(range, path, findMilliFault) : NONE;
+  return [...boundErrors(range, capacity, path), ...(tooFine.length > 0 ? tooFine : stepErrors(range, { capacity, isFractional }, path))];
 }
-function rangeErrors(range: JsonObject, usual: Json, all: Json | undefined, path: string): Errors {
-  if (!has(range, "min")) return [required(`${path}.min`, "required when validRange is defined")];
-  const [least, step] = [field(range, "min"), field(range, "step")];
-  const errors: FieldError[] = [];
-  if (isMore(least, all)) errors.push(invalid(`${path}.min`, shown(least), `min is larger than capacity value: ${shown(all)}`));
-  if (isMore(least, usual)) errors.push(invalid(`${path}.min`, shown(usual), `default is less than min: ${shown(least)}`));
-  pushAll(errors, mostErrors(range, usual, all, `${path}.max`));
-  if (!has(range, "step")) return errors;
-  const next = formatQuantity(addQuantities(quantity(shown(least)), quantity(shown(step))));
-  if (isMore(next, all)) errors.push(invalid(`${path}.step`, shown(step), `one step ${next} is larger than capacity value: ${shown(all)}`));
-  const ends = [usual, ...(has(range, "max") ? [field(range, "max") as Json] : [])];
-  return [...errors, ...ends.flatMap((v) => stepErrors(v, range, `${path}.step`))];
-}
-function policyErrors(policy: JsonObject, all: Json | undefined, path: string): Errors {
-  const [options, range] = [list(policy, "validValues"), child(policy, "validRange")];
-  if (options.length > 0 && range !== undefined) {
-    const why = 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time';
-    return [forbiddenField(path, why)];
+
+/** Checks which shares of a device's capacity may be requested. */
+export function capacityErrors(capacity: JsonObject, capacityPath: string, { isShared, allowsFractions }: CapacityOptions): Errors {
+  const [requestPolicy, path] = [child(capacity, "requestPolicy"), `${capacityPath}.requestPolicy`];
+  if (requestPolicy === undefined) return NONE;
+  if (!isShared) return [forbiddenField(path, "allowMultipleAllocations must be true")];
+  const [values, range] = [list(requestPolicy, "validValues"), child(requestPolicy, "validRange")];
+  if (values.length > 0 && range !== undefined) {
+    return [forbiddenField(path, 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time')];
   }
-  const which = options.length > 0 ? "validValues" : "validRange";
-  if (options.length === 0 && range === undefined) return NONE;
-  if (!has(policy, "default")) return [required(`${path}.default`, `required when ${which} is defined`)];
-  const usual = field(policy, "default") as Json;
-  if (range !== undefined) return rangeErrors(range, usual, all, `${path}.${which}`);
-  return optionsErrors(options, usual, all, `${path}.${which}`);
-}
-/** `shared`: the device may be allocated to several. */
-export function capacityErrors(capacity: JsonObject, path: string, shared: boolean): Errors {
-  const policy = child(capacity, "requestPolicy");
-  if (policy === undefined) return NONE;
-  const at = `${path}.requestPolicy`;
-  return shared ? policyErrors(policy, field(capacity, "value"), at) : [forbiddenField(at, "allowMultipleAllocations must be true")];
+  if (values.length === 0 && range === undefined) return NONE;
+  const name = range === undefined ? "validValues" : "validRange";
+  if (!has(requestPolicy, "default")) return [required(`${path}.default`, `required when ${name} is defined`)];
+  const policy = {
+    capacity: amountOf(field(capacity, "value")),
+    defaultAmount: amountOf(field(requestPolicy, "default")),
+    allowsFractions,
+  };
+  return range === undefined
+    ? validValuesErrors(values.map(amountOf), policy, `${path}.${name}`)
+    : validRangeErrors(range, policy, `${path}.${name}`);
 }

@@ -29,7 +29,7 @@ import { child, field, has, objects, optionalText, text, texts } from "../shared
 import { type Errors, IMMUTABLE, label, NONE, oneOf } from "../shared/rules.ts";
 import { specOf, statusOf } from "../shared/sections.ts";
 import { type RequestNames, referencesErrors, requestNamesOf, requestReference } from "./claim-spec.ts";
-import { bindingErrors, configurationErrors, listErrors, objectOf, poolName } from "./parts.ts";
+import { bindingErrors, configurationErrors, listErrors, objectOf, poolName, tolerationErrors } from "./parts.ts";
 
 const UUID = /^[0-9a-fA-F]{8}-([0-9a-fA-F]{4}-){3}[0-9a-fA-F]{12}$/;
 const UUID_BYTES = 36;
@@ -58,6 +58,7 @@ const resultErrors = (result: JsonObject, path: string, names: RequestNames): Er
   ...requestReference(`${path}.request`, text(result, "request"), names),
   ...identityErrors(result, path),
   ...bindingErrors(result, path),
+  ...objects(result, "tolerations").flatMap((toleration, i) => tolerationErrors(toleration, `${path}.tolerations[${i}]`)),
   ...shareErrors(result, path),
 ];
 function allocationErrors(allocation: JsonObject, path: string, names: RequestNames): Errors {

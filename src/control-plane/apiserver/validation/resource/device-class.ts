@@ -18,7 +18,10 @@ function specErrors(o: KubeObject, old: KubeObject | undefined): Errors {
   const extended = optionalText(spec, "extendedResourceName");
   const stored = old !== undefined && equalJson((field(spec, "config") ?? null) as Json, (field(specOf(old), "config") ?? null) as Json);
   return [
-    ...selectorsErrors(spec, "spec"),
+    // Stored expressions are not compiled again.
+    ...(old !== undefined && equalJson(field(spec, "selectors") ?? null, field(specOf(old), "selectors") ?? null)
+      ? NONE
+      : selectorsErrors(spec, "spec")),
     ...listErrors(objects(spec, "config"), {
       path: "spec.config",
       max: CONFIGS_MAX,

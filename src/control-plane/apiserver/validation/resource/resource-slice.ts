@@ -6,6 +6,7 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
+  LATEST_RELEASE,
   required,
   tooLong,
   tooMany,
@@ -31,7 +32,7 @@ import { internalForm } from "../shared/internal-form.ts";
 import { child, entries, field, has, isTrue, list, objects, optionalText, text, whole } from "../shared/read.ts";
 import { type Errors, immutable, label, NONE, ofFormat } from "../shared/rules.ts";
 import { specOf } from "../shared/sections.ts";
-import type { KindRules } from "../types.ts";
+import type { KindRules, RuleContext } from "../types.ts";
 import { capacityErrors } from "./capacity.ts";
 import { bindingErrors, deviceName, listErrors, nameOf, poolName, taintErrors, trueOrAbsent } from "./parts.ts";
 
@@ -116,10 +117,12 @@ function attributeErrors(attribute: JsonObject, path: string): Errors {
   if (count !== 1) errors.push(invalid(path, count === 0 ? "" : internalForm(attribute), "exactly one value must be specified"));
   return errors;
 }
-function propertiesErrors(device: JsonObject, path: string): Errors {
+function propertiesErrors(device: JsonObject, path: string, { allowsFractions, old }: DeviceOptions): Errors {
   const [attributes, capacity] = [entries(device, "attributes"), entries(device, "capacity")];
   const count = attributes.length + capacity.length;
-  const shared = isTrue(device, "allowMultipleAllocations");
+  const isShared = isTrue(device, "allowMultipleAllocations");
+  // A stored capacity stays valid when the rules become stricter.
+  const changedCapacity = old !== undefined && equalJson(field(device, "capacity") ?? null, field(old, "capacity") ?? null) ? [] : capacity;
   const many = `the total number of attributes and capacities must not exceed ${DEVICE_PROPERTIES_MAX}`;
   return [
     ...(count > DEVICE_PROPERTIES_MAX ? [invalid(path, count, many)] : NONE),
@@ -127,9 +130,9 @@ function propertiesErrors(device: JsonObject, path: string): Errors {
       ...deviceName(`${path}.attributes`, key),
       ...attributeErrors(asObject(value), keyed(`${path}.attributes`, key, KEY_BYTES_MAX)),
     ]),
-    ...capacity.flatMap(([key, value]) => [
+    ...changedCapacity.flatMap(([key, value]) => [
       ...deviceName(`${path}.capacity`, key),
-      ...capacityErrors(asObject(value), keyed(`${path}.capacity`, key, KEY_BYTES_MAX), shared),
+      ...capacityErrors(asObject(value), keyed(`${path}.capacity`, key, KEY_BYTES_MAX), { isShared, allowsFractions }),
     ]),
   ];
 }
@@ -149,12 +152,19 @@ const namedSet = (holder: JsonObject, name: string, path: string): Errors => [
 
 // ---------------------------------------------------------------- the slice
 
-function deviceErrors(device: JsonObject, path: string, perDevice: boolean, old: JsonObject | undefined): Errors {
+interface DeviceOptions {
+  readonly perDevice: boolean;
+  readonly allowsFractions: boolean;
+  /** This is the stored device of the same name. */
+  readonly old: JsonObject | undefined;
+}
+function deviceErrors(device: JsonObject, path: string, options: DeviceOptions): Errors {
+  const { perDevice, old } = options;
   const [taints, was] = [field(device, "taints") ?? null, field(old, "taints") ?? null];
   const sameTaints = old !== undefined && equalJson(taints, was);
   return [
     ...label(`${path}.name`, nameOf(device)),
-    ...propertiesErrors(device, path),
+    ...propertiesErrors(device, path, options),
     ...(sameTaints ? NONE : listErrors(objects(device, "taints"), { path: `${path}.taints`, max: DEVICE_TAINTS_MAX, rules: taintErrors })),
     ...listErrors(objects(device, "consumesCounters"), {
       path: `${path}.consumesCounters`,
@@ -182,7 +192,8 @@ function fixedErrors(spec: JsonObject, was: JsonObject): Errors {
     ...immutable("spec.nodeName", field(spec, "nodeName"), field(was, "nodeName")),
   ];
 }
-function specErrors(o: KubeObject, old: KubeObject | undefined): Errors {
+function specErrors(o: KubeObject, old: KubeObject | undefined, context?: RuleContext): Errors {
+  const allowsFractions = (context?.release ?? LATEST_RELEASE).isOn("DRAFractionalCapacityRange");
   const [spec, was] = [specOf(o), old && specOf(old)];
   const devices = objects(spec, "devices");
   const extras = devices.some((d) => objects(d, "taints").length > 0 || objects(d, "consumesCounters").length > 0);
@@ -197,7 +208,8 @@ function specErrors(o: KubeObject, old: KubeObject | undefined): Errors {
     ...listErrors(devices, {
       path: "spec.devices",
       max: extras ? DEVICES_WITH_EXTRAS_MAX : DEVICES_MAX,
-      rules: (d, at) => deviceErrors(d, at, isTrue(spec, "perDeviceNodeSelection"), before.get(nameOf(d))),
+      rules: (d, at) =>
+        deviceErrors(d, at, { perDevice: isTrue(spec, "perDeviceNodeSelection"), allowsFractions, old: before.get(nameOf(d)) }),
       key: nameOf,
     }),
     ...listErrors(objects(spec, "sharedCounters"), {
@@ -213,4 +225,4 @@ function warnings(o: KubeObject): readonly string[] {
   if (driver === driver.toLowerCase()) return [];
   return [`spec.driver: driver names should be lowercase; ${JSON.stringify(driver)} contains uppercase characters`];
 }
-export const RESOURCE_SLICE: KindRules = { create: (o) => specErrors(o, undefined), update: specErrors, warnings };
+export const RESOURCE_SLICE: KindRules = { create: (o, context) => specErrors(o, undefined, context), update: specErrors, warnings };
