@@ -47,6 +47,10 @@ async function serve(): Promise<MetricsServer> {
 const services = () => client.resource(RESOURCES.apiServices);
 const answers = () =>
   client.json<{ kind: string }>({ method: "GET", path: `${GROUP}/nodes` }).then(({ kind }) => kind === "NodeMetricsList");
+const listVersions = async (): Promise<string> =>
+  (await client.json<{ versions: { version: string }[] }>({ method: "GET", path: "/apis/metrics.k8s.io" })).versions
+    .map(({ version }) => version)
+    .join();
 const apiService = (service: object) => ({
   metadata: { name: NAME },
   spec: { group: "metrics.k8s.io", version: "v1beta1", groupPriorityMinimum: 100, versionPriority: 100, ...service },
@@ -59,6 +63,8 @@ test("what an earlier release registered makes room, and metrics are served with
   expect((await services().listAll()).items.map((s) => s.metadata.name)).not.toContain(NAME);
   const groups = await client.json<{ groups: { name: string }[] }>({ method: "GET", path: "/apis" });
   expect(groups.groups.map((g) => g.name)).toContain("metrics.k8s.io");
+  await until("v1 is the preferred version", async () => (await listVersions()) === "v1,v1beta1");
+  expect(await client.json({ method: "GET", path: "/apis/metrics.k8s.io/v1/pods" })).toMatchObject({ apiVersion: "metrics.k8s.io/v1" });
 });
 
 test("a metrics-server can be installed: while its pods are hollow the nodes answer behind it", async () => {
@@ -84,6 +90,7 @@ test("a metrics-server can be installed: while its pods are hollow the nodes ans
   const isAvailable = async () => (await services().get(NAME)).status?.conditions?.[0]?.status === "True";
   await until("it is available", isAvailable);
   await until("metrics are served", answers);
+  expect(await listVersions()).toBe("v1beta1");
   await services().delete(NAME);
   await until("they are served without it again", answers);
 });

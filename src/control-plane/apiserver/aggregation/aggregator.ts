@@ -40,6 +40,8 @@ export interface AggregatorParts {
   readonly log: Log;
   readonly client: HttpClient;
   readonly tls: FrontProxyTls | undefined;
+  /** The local group and the stand-in serve metrics.k8s.io in these versions. */
+  readonly metricsVersions: readonly string[];
   /** Unlike `reader`, this never reads from the store, so routes are known without a quorum too. */
   cachedService(at: { readonly namespace: string; readonly name: string }): Promise<KubeObject | undefined>;
   /** Calls for every change of APIServices, services and their endpoint slices; `at`: "namespace/name". */
@@ -63,6 +65,9 @@ const byPriority = ({ remote: a }: Known, { remote: b }: Known): number =>
   b.priority.version - a.priority.version || compareVersions(a.version, b.version);
 /** Identifies the backing server. A new caBundle or priority does not change it. */
 const routeOf = ({ object, remote }: Known): string => encodeJson([object?.metadata.uid, remote.service]);
+/** An installed server takes over the whole group: clients would otherwise prefer a version that it does not serve. */
+const hasApiService = (known: ReadonlyMap<string, Known>, group: string): boolean =>
+  known.values().some(({ remote, object }) => remote.group === group && object !== undefined);
 const OPENAPI = "/openapi/v3/apis/";
 const GROUP = "apiregistration.k8s.io";
 /** Discovery and OpenAPI list other servers' resources. The metrics group waits too, because nodes can serve it without an APIService. */
@@ -75,8 +80,8 @@ const dependsOnChecks = ({ path }: RequestInfo): boolean => {
 export class Aggregator {
   readonly #x: AggregatorParts;
   #known: ReadonlyMap<string, Known> = new Map();
-  /** Serves its group while no APIService does, or only one whose pods are hollow. */
-  #standIn: Remote | undefined;
+  /** These serve their group, one for each version, while no APIService does, or only one whose pods are hollow. */
+  #standIns: readonly Remote[] = [];
   #local: LocalGroup | undefined;
   readonly #routes = new Routes();
   readonly #losses = new CounterVec(LOSSES_MAX);
@@ -135,7 +140,7 @@ export class Aggregator {
   /** An APIService takes precedence; the stand-in of hollow nodes does not, since its process may be gone. */
   #servedLocally(): LocalGroup | undefined {
     const local = this.#local;
-    return local !== undefined && this.#known.get(`${local.version}.${local.group}`)?.object === undefined ? local : undefined;
+    return local !== undefined && !hasApiService(this.#known, local.group) ? local : undefined;
   }
   /** Returns undefined for a group that is served here. */
   answer(request: ApiRequest, info: RequestInfo, user: User, work: RequestWork): Soon<ApiResponse | undefined> {
@@ -143,8 +148,8 @@ export class Aggregator {
       return this.#firstChecks.then(() => this.answer(request, info, user, work));
     if (this.#known.size === 0 && this.#local === undefined) return undefined;
     const segments = pathSegments(info.path);
-    const local = this.#servedLocally();
-    if (local !== undefined && segments[0] === "apis" && segments[1] === local.group && segments[2] === local.version) {
+    const local = segments[0] === "apis" && segments[1] === this.#local?.group ? this.#servedLocally() : undefined;
+    if (local !== undefined && this.#x.metricsVersions.includes(segments[2] ?? "")) {
       const url = authorizedPath(request.url, info);
       return url === undefined ? Promise.resolve(NO_PAGE) : serveLocalGroup(local, request, url);
     }
@@ -182,8 +187,8 @@ export class Aggregator {
   /** Where requests for this group go: hollow pods serve nothing, but what they were installed for may have a stand-in. */
   async #route(remote: Remote): Promise<{ readonly remote: Remote; readonly reached: Reached }> {
     const reached = await reachService(remote, this.#x.reader);
-    const other = this.#standIn;
-    if (reached.kind === "places" || !reached.isHollow || other?.name !== remote.name) return { remote, reached };
+    const other = this.#standIns.find(({ name }) => name === remote.name);
+    if (reached.kind === "places" || !reached.isHollow || other === undefined) return { remote, reached };
     return { remote: other, reached: await reachService(other, this.#x.reader) };
   }
 
@@ -197,7 +202,7 @@ export class Aggregator {
     const groups = new Map<string, { priority: number; readonly versions: RemoteGroup["versions"][number][] }>();
     const local = this.#servedLocally();
     if (local !== undefined) {
-      const { name, priority, versions } = toDiscoveryGroup(local);
+      const { name, priority, versions } = toDiscoveryGroup(local, this.#x.metricsVersions);
       groups.set(name, { priority, versions: [...versions] });
     }
     const shown = [...this.#known.values()].filter(
@@ -256,9 +261,9 @@ export class Aggregator {
       const remote = remoteOf(object);
       if (remote !== undefined) next.set(remote.name, { remote, object, ...this.#learned(remote.name) });
     }
-    this.#standIn = standInOf(await this.#x.cachedService(STAND_IN));
-    const other = this.#standIn;
-    if (other !== undefined && !next.has(other.name)) {
+    const service = await this.#x.cachedService(STAND_IN);
+    this.#standIns = this.#x.metricsVersions.flatMap((version) => standInOf(service, version) ?? []);
+    for (const other of hasApiService(next, METRICS_GROUP) ? [] : this.#standIns) {
       const before = this.#known.get(other.name);
       const isAvailable = before?.object === undefined && before?.remote.isAvailable === true;
       next.set(other.name, { remote: { ...other, isAvailable }, object: undefined, ...this.#learned(other.name) });

@@ -9,7 +9,6 @@ import type { RemoteGroup, RemoteResource } from "../discovery/index.ts";
  */
 export interface LocalGroup {
   readonly group: string;
-  readonly version: string;
   /** Discovery describes these resources with the same type as those of an aggregated (remote) API server. */
   readonly resources: readonly RemoteResource[];
   /** `url` is the path and query of an authorized request. */
@@ -19,10 +18,10 @@ export interface LocalGroup {
 const PRIORITY = 100;
 
 /** Discovery lists a local group like an aggregated (remote) one that is never stale. */
-export const toDiscoveryGroup = ({ group, version, resources }: LocalGroup): RemoteGroup => ({
+export const toDiscoveryGroup = ({ group, resources }: LocalGroup, versions: readonly string[]): RemoteGroup => ({
   name: group,
   priority: PRIORITY,
-  versions: [{ version, isCurrent: true, resources }],
+  versions: versions.map((version) => ({ version, isCurrent: true, resources })),
 });
 
 export async function serveLocalGroup(group: LocalGroup, { method }: ApiRequest, url: string): Promise<ApiResponse> {

@@ -2,10 +2,11 @@ import { formatTime, internalError } from "../../../kube/meta/index.ts";
 import type { Clock, Log } from "../../../lib/host/index.ts";
 import type { HttpClient } from "../../../lib/http/index.ts";
 import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
-import type { ObjectReader, ResourceTable } from "../resources/index.ts";
+import { type ObjectReader, type ResourceRow, type ResourceTable, releaseOfRow } from "../resources/index.ts";
 import type { Cacher } from "../storage/index.ts";
 import type { AggregatorParts } from "./aggregator.ts";
 import type { FrontProxyTls } from "./outgoing.ts";
+import { listMetricsVersions } from "./stand-in.ts";
 
 interface ServerParts {
   readonly clock: Clock;
@@ -35,6 +36,7 @@ export function aggregatorParts({ clock, log, client, tls, reader, table, cacher
     log,
     client,
     tls,
+    metricsVersions: listMetricsVersions(releaseOfRow(table.row("", "services") as ResourceRow)),
     cachedService: async ({ namespace, name }) => {
       const key = `${table.row("", "services")?.stored?.prefix}${namespace}/${name}`;
       return cacher.get(key) && reader.get("", "services", namespace, name);

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { KubeObject, KubernetesRelease } from "../../../kube/meta/index.ts";
 import type { Remote } from "./availability.ts";
 
 /**
@@ -7,21 +7,25 @@ import type { Remote } from "./availability.ts";
  */
 export const STAND_IN = { namespace: "kube-system", name: "hollow-metrics" } as const;
 export const METRICS_GROUP = "metrics.k8s.io";
-const GROUP = { group: METRICS_GROUP, version: "v1beta1" } as const;
+const METRICS_V1_MINOR = 37;
+/** The preferred version is first. A cluster that serves 1.36 may have a master that knows only v1beta1 and would answer 404 for v1. */
+export const listMetricsVersions = ({ minor }: KubernetesRelease): readonly string[] =>
+  minor >= METRICS_V1_MINOR ? ["v1", "v1beta1"] : ["v1beta1"];
 const AUTHORITY = "trimast.dev/authority";
 
 interface ServiceView {
   readonly spec?: { readonly type?: string; readonly ports?: readonly { readonly port: number }[] };
 }
 /** The nodes' server. It runs outside the cluster's network, so the Service must have an external name. */
-export function standInOf(service: KubeObject | undefined): Remote | undefined {
+export function standInOf(service: KubeObject | undefined, version: string): Remote | undefined {
   const { spec } = (service ?? {}) as ServiceView;
   const port = spec?.ports?.[0]?.port;
   const authority = service?.metadata.annotations?.[AUTHORITY];
   if (authority === undefined || port === undefined || spec?.type !== "ExternalName") return undefined;
   return {
-    ...GROUP,
-    name: `${GROUP.version}.${GROUP.group}`,
+    group: METRICS_GROUP,
+    version,
+    name: `${version}.${METRICS_GROUP}`,
     service: { ...STAND_IN, port },
     ca: Buffer.from(authority, "base64").toString(),
     // As metrics-server's own APIService.

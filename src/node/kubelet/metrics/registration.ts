@@ -2,13 +2,13 @@ import { type APIService, RESOURCES, type Service } from "../../../kube/api/inde
 import { isAlreadyExists, isNotFound, type RestClient } from "../../../kube/client/index.ts";
 import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
 import { HttpClient } from "../../../lib/http/index.ts";
-import { METRICS_GROUP, METRICS_VERSION } from "./documents.ts";
+import { METRICS_GROUP } from "./documents.ts";
 import { LEAVE_MS_MAX, PROBE_MS_MAX, TEND_MS } from "./limits.ts";
 
 const NAMESPACE = "kube-system";
 const SERVICE = "hollow-metrics";
 export const METRICS_SERVER_NAME = `${SERVICE}.${NAMESPACE}.svc`;
-const GROUP_VERSION = `${METRICS_VERSION}.${METRICS_GROUP}`;
+const GROUP_VERSION = `v1beta1.${METRICS_GROUP}`;
 /** The certificate, for the apiserver (`apiserver/aggregation/stand-in.ts`). */
 const AUTHORITY = "trimast.dev/authority";
 
