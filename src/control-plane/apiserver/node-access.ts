@@ -2,11 +2,11 @@ import type { Soon } from "../../lib/host/index.ts";
 import type { AdmissionPlugin } from "./admission/index.ts";
 import { roleOfNodes } from "./bootstrap/index.ts";
 import { type Attributes, type Authorizer, decide } from "./chain/index.ts";
-import { createBoundPodsLookup, nodeAuthorizer, nodeRestriction } from "./nodes/index.ts";
+import { createBoundPodsLookup, type NodePermission, nodeAuthorizer, nodeRestriction } from "./nodes/index.ts";
 import { allowsResource, rulesIn } from "./rbac/index.ts";
 import { getStorageCodec } from "./registry/index.ts";
 import { isForImages } from "./registry-clients.ts";
-import type { ObjectReader, ResourceRow, ResourceTable, User } from "./resources/index.ts";
+import type { ObjectReader, ResourceRow, ResourceTable } from "./resources/index.ts";
 import type { Cacher } from "./storage/index.ts";
 
 /** Nodes run whatever pods name, and pull it from here. */
@@ -28,9 +28,8 @@ export function nodeAccess({ reader, cacher, table, authorizers }: NodeAccessPar
   const role = roleOfNodes();
   const rules = role === undefined ? [] : rulesIn(role);
   const { decode } = getStorageCodec(table.row("", "pods") as ResourceRow);
-  const mayRequestAudience = (user: User, audience: string, account: Pick<Attributes, "namespace" | "name" | "work">): Soon<boolean> => {
-    const question = { isResource: true, path: "", group: "", version: "v1", resource: audience, subresource: "" };
-    const decision = decide(authorizers(), { ...question, ...account, user, verb: "request-serviceaccounts-token-audience" });
+  const isAuthorized = (permission: NodePermission): Soon<boolean> => {
+    const decision = decide(authorizers(), { ...permission, isResource: true, path: "", version: "v1", subresource: "" });
     return decision instanceof Promise ? decision.then(({ kind }) => kind === "allow") : decision.kind === "allow";
   };
   return {
@@ -39,6 +38,6 @@ export function nodeAccess({ reader, cacher, table, authorizers }: NodeAccessPar
       podsOf: createBoundPodsLookup(cacher, decode),
       isCommon: (attributes) => (attributes.isResource ? rules.some((rule) => allowsResource(rule, attributes)) : isImageRead(attributes)),
     }),
-    restriction: nodeRestriction({ reader, mayRequestAudience }),
+    restriction: nodeRestriction({ reader, isAuthorized }),
   };
 }

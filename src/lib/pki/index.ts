@@ -19,3 +19,4 @@ export { createJwtSigner, JwtKeyError, type JwtKeyFault, type JwtKeys, type JwtS
 export { PeerChains, presentedChain } from "./peer-chains.ts";
 export { type SignatureFault, signatureFault } from "./request-signature.ts";
 export { type MadeRequest, makeRequest, type ReadRequest, readRequest, signRequest, type Terms } from "./signing.ts";
+export { makeStubRequest } from "./stub-request.ts";

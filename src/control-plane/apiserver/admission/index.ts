@@ -16,7 +16,14 @@ import { priority } from "./plugins/priority.ts";
 import { type ChargeQuota, resourceQuota } from "./plugins/resource-quota.ts";
 import { runtimeClass } from "./plugins/runtime-class.ts";
 import { serviceAccount } from "./plugins/service-account.ts";
-import { type AsksSigners, certificateApproval, certificateSigning, certificateSubject } from "./plugins/signers.ts";
+import {
+  type AsksSigners,
+  certificateApproval,
+  certificateSigning,
+  certificateSubject,
+  clusterTrustBundleAttest,
+  podCertificateSigning,
+} from "./plugins/signers.ts";
 import { storageInUse } from "./plugins/storage-in-use.ts";
 import { type AdmissionSettings, USUAL_SETTINGS } from "./settings.ts";
 import type { AdmissionPlugin, AdmissionReader } from "./types.ts";
@@ -35,7 +42,7 @@ export type { ChargeQuota } from "./plugins/resource-quota.ts";
 export type { AsksSigners } from "./plugins/signers.ts";
 export { secretsOfPod } from "./pod-secrets.ts";
 export { type Policy as PodSecurityPolicy, readLevel, readVersion } from "./pod-security/policy.ts";
-export { refuse } from "./requests.ts";
+export { changesOnlyGcFields, refuse } from "./requests.ts";
 export { type AdmissionSettings, USUAL_SETTINGS } from "./settings.ts";
 export type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./types.ts";
 
@@ -55,7 +62,11 @@ interface PluginParts extends Omit<OptionalParts, "settings"> {
 export function admissionPlugins({ settings = USUAL_SETTINGS, ...parts }: PluginParts): readonly AdmissionPlugin[] {
   const all = [...defaultPlugins({ ...parts, settings }), ...optionalPlugins({ ...parts, settings })];
   // Kubernetes enforces these rules outside its admission plugins, so they cannot be enabled or disabled by name.
-  const rules = [deviceAdminAccess(parts.reader), ...(settings.refusesPrivileged ? [noPrivileged] : [])];
+  const rules = [
+    deviceAdminAccess(parts.reader),
+    podCertificateSigning(parts.mayUseSigner),
+    ...(settings.refusesPrivileged ? [noPrivileged] : []),
+  ];
   return [...rules, ...inOrder(all.filter(({ name }) => isEnabled(settings, name)))];
 }
 const defaultPlugins = ({
@@ -81,6 +92,7 @@ const defaultPlugins = ({
   runtimeClass(reader),
   certificateApproval(mayUseSigner),
   certificateSigning(mayUseSigner),
+  clusterTrustBundleAttest(mayUseSigner),
   certificateSubject,
   defaultIngressClass(reader),
   podTopologyLabels(reader),

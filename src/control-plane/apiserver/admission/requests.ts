@@ -1,4 +1,5 @@
 import {
+  equalJson,
   forbidden,
   isObject,
   type Json,
@@ -17,3 +18,12 @@ export const specOf = (object: KubeObject): JsonObject => (isObject(object["spec
 export const refuse = (request: AdmissionRequest, why: string, causes?: readonly StatusCause[]): StatusError =>
   forbidden({ group: request.row.group, resource: request.row.resource }, nameIn(request), why, causes);
 const nameIn = ({ name, object }: AdmissionRequest): string => name || object?.metadata.name || object?.metadata.generateName || "Unknown";
+
+/** Returns whether an update changes only what the garbage collector changes: owner references and finalizers. */
+export function changesOnlyGcFields(object: KubeObject, old: KubeObject): boolean {
+  const withoutGcFields = (whole: KubeObject): Json => {
+    const { ownerReferences: _o, finalizers: _f, managedFields: _m, resourceVersion: _r, ...metadata } = whole.metadata;
+    return { ...whole, metadata } as unknown as Json;
+  };
+  return equalJson(withoutGcFields(object), withoutGcFields(old));
+}

@@ -1,23 +1,10 @@
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from "../../../kube/api/index.ts";
 import { volumeInPod, volumeOfDriver } from "../../../kube/csi/translation/index.ts";
-import type { Soon } from "../../../lib/host/index.ts";
 import type { AdmissionRequest } from "../admission/index.ts";
-import type { ObjectReader, User } from "../resources/index.ts";
+import type { RestrictionParts } from "./node-permission.ts";
 import { claimOf } from "./references.ts";
 
-/** Whether RBAC lets a node request tokens of an account for an audience that the pod does not name. */
-export type RequestsAudience = (
-  user: User,
-  audience: string,
-  account: Pick<AdmissionRequest, "namespace" | "name" | "work">,
-) => Soon<boolean>;
-
-interface Parts {
-  readonly reader: ObjectReader;
-  readonly mayRequestAudience: RequestsAudience;
-}
-
-async function driverOf(pod: Pod, volume: Volume, { reader }: Parts): Promise<string | undefined> {
+async function driverOf(pod: Pod, volume: Volume, { reader }: RestrictionParts): Promise<string | undefined> {
   if (volume.csi !== undefined) return volume.csi.driver;
   const name = claimOf(pod, volume);
   const { namespace = "" } = pod.metadata;
@@ -29,7 +16,7 @@ async function driverOf(pod: Pod, volume: Volume, { reader }: Parts): Promise<st
 }
 
 /** A pod's volume, or the CSI driver behind it, asks for tokens of this audience. */
-async function isNamedBy(pod: Pod, audience: string, parts: Parts): Promise<boolean> {
+async function isNamedBy(pod: Pod, audience: string, parts: RestrictionParts): Promise<boolean> {
   for (const volume of pod.spec.volumes ?? []) {
     const sources = volume.projected?.sources ?? [];
     if (sources.some((s) => s.serviceAccountToken !== undefined && (s.serviceAccountToken.audience ?? "") === audience)) return true;
@@ -46,11 +33,12 @@ export async function audienceFault(
   audiences: readonly string[],
   pod: Pod,
   { user, namespace, name, work }: AdmissionRequest,
-  parts: Parts,
+  parts: RestrictionParts,
 ): Promise<string | undefined> {
   const [audience = "", ...others] = audiences;
   if (others.length > 0) return "node may only request 0 or 1 audiences";
   if (await isNamedBy(pod, audience, parts)) return undefined;
-  if (await parts.mayRequestAudience(user, audience, { namespace, name, work })) return undefined;
-  return `audience ${JSON.stringify(audience)} not found in pod spec volume, ${user.name} is not authorized to request tokens for this audience`;
+  const verb = "request-serviceaccounts-token-audience";
+  if (await parts.isAuthorized({ user, verb, group: "", resource: audience, namespace, name, work })) return undefined;
+  return `${user.name} is not authorized to request tokens for audience ${JSON.stringify(audience)}`;
 }

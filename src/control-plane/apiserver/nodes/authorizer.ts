@@ -76,7 +76,7 @@ const volumeOfNode: Rule = async (node, a, { podsOf, reader }) => {
 };
 /** Objects that name their node. */
 const naming =
-  (resource: "resourceSlices" | "volumeAttachments"): Rule =>
+  (resource: "podCertificateRequests" | "resourceSlices" | "volumeAttachments"): Rule =>
   async (node, a, { reader }) => {
     if (a.name === "") return "No Object name found";
     const object = await readObject(reader, resource, a);
@@ -125,6 +125,14 @@ const slices: Rule = (node, a, parts) => {
   if (!["watch", "list", "deletecollection"].includes(a.verb)) return SLICE_VERBS;
   return selects(a, "spec.nodeName", node) || "can only list/watch/deletecollection resourceslices with nodeName field selector";
 };
+const podCertificateRequests: Rule = (node, a, parts) => {
+  if (a.subresource !== "") return "nodes may not access the status subresource of PodCertificateRequests";
+  // NodeRestriction checks what a new request names.
+  if (a.verb === "create") return true;
+  if (a.verb === "get") return naming("podCertificateRequests")(node, a, parts);
+  if (!READS.includes(a.verb)) return `nodes may not ${a.verb} podcertificaterequests`;
+  return selects(a, "spec.nodeName", node) || "can only list/watch podcertificaterequests with nodeName field selector";
+};
 const serviceAccounts: Rule = (node, a, parts) => {
   const ofNode = ofPods("serviceaccounts");
   if (a.verb === "get" && a.subresource === "") return ofNode(node, a, parts);
@@ -144,6 +152,7 @@ const leases: Rule = (node, a, parts) => {
 
 const csiNodes: Rule = (node, a, parts) => {
   const own = ownObject("CSINode", "can only get, create, update, patch, or delete a CSINode");
+  if (a.subresource === "status") return "CSINode status access requires CSIVolumeHealth feature";
   return a.subresource === "" ? own(node, a, parts) : "cannot authorize CSINode subresources";
 };
 
@@ -168,6 +177,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   "/serviceaccounts": serviceAccounts,
   "/pods": pods,
   "/nodes": nodes,
+  "certificates.k8s.io/podcertificaterequests": podCertificateRequests,
   "resource.k8s.io/resourceclaims": only(["get"], ONE, ofPods("resourceclaims")),
   "resource.k8s.io/resourceslices": slices,
   "storage.k8s.io/volumeattachments": only(["get"], ONE, naming("volumeAttachments")),

@@ -1,8 +1,12 @@
 import {
+  type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
+  type Pod,
+  type PodCertificateRequest,
   RESOURCES,
   type ResourceSlice,
+  type ServiceAccount,
   type VolumeAttachment,
 } from "../../../kube/api/index.ts";
 import type { ObjectReader } from "../resources/index.ts";
@@ -10,6 +14,10 @@ import type { ObjectReader } from "../resources/index.ts";
 interface ObjectTypes {
   readonly persistentVolumes: PersistentVolume;
   readonly persistentVolumeClaims: PersistentVolumeClaim;
+  readonly nodes: Node;
+  readonly pods: Pod;
+  readonly podCertificateRequests: PodCertificateRequest;
+  readonly serviceAccounts: ServiceAccount;
   readonly resourceSlices: ResourceSlice;
   readonly volumeAttachments: VolumeAttachment;
 }

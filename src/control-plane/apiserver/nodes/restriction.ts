@@ -2,16 +2,13 @@ import type { CertificateSigningRequest, Node, Pod, ResourceSlice } from "../../
 import { equalJson, forbidden, type Json, type JsonObject, notFound } from "../../../kube/meta/index.ts";
 import { parseRequest, requestedNames } from "../../../lib/pki/codec/index.ts";
 import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.ts";
-import type { ObjectReader } from "../resources/index.ts";
-import { audienceFault, type RequestsAudience } from "./audiences.ts";
+import { audienceFault } from "./audiences.ts";
 import { nodeOf, userNameOf } from "./identity.ts";
 import { forbiddenLabels } from "./labels.ts";
+import type { RestrictionParts } from "./node-permission.ts";
+import { podCertificateFault } from "./pod-certificates.ts";
 import { apiObjectIn, isMirror } from "./references.ts";
 
-interface RestrictionParts {
-  readonly reader: ObjectReader;
-  readonly mayRequestAudience: RequestsAudience;
-}
 /** Why a write is refused; undefined when it is not. */
 type Fault = string | undefined;
 type Check = (node: string, request: AdmissionRequest, parts: RestrictionParts) => Fault | Promise<Fault>;
@@ -111,6 +108,10 @@ const leases: Check = (node, request, parts) =>
     ? namedAs("node lease")(node, request, parts)
     : `can only access leases in the "kube-node-lease" system namespace`;
 
+const csiNodes: Check = async (node, request, parts) =>
+  (await namedAs("CSINode")(node, request, parts)) ??
+  (request.subresource === "status" ? "CSIVolumeHealth feature gate is disabled" : undefined);
+
 const slices: Check = (node, { operation, object, old }) => {
   const nodeName = as<ResourceSlice>(operation === "DELETE" ? old : object)?.spec?.nodeName;
   if (operation === "UPDATE" || nodeName === node) return undefined;
@@ -163,9 +164,10 @@ const CHECKS: Readonly<Record<string, Check>> = {
   "/persistentvolumeclaims": claims,
   "/serviceaccounts": tokens,
   "coordination.k8s.io/leases": leases,
-  "storage.k8s.io/csinodes": namedAs("CSINode"),
+  "storage.k8s.io/csinodes": csiNodes,
   "resource.k8s.io/resourceslices": slices,
   "certificates.k8s.io/certificatesigningrequests": certificates,
+  "certificates.k8s.io/podcertificaterequests": podCertificateFault,
 };
 
 /** A kubelet writes only what belongs to its node. The authorizer cannot see what is in an object; this does. */

@@ -69,6 +69,22 @@ const healthy = (o: KubeObject): JsonObject | undefined => ofType(o["conditions"
 const DEFAULT_CLASS = ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
 const isDefaultClass = (o: KubeObject): boolean => DEFAULT_CLASS.some((key) => o.metadata.annotations?.[key] === "true");
 
+/** Of several default classes, admission uses the newest, and among those the first by name. */
+function findDefaultClass(classes: readonly KubeObject[]): string | undefined {
+  const createdMs = (o: KubeObject): number => Date.parse(o.metadata.creationTimestamp ?? "");
+  const [newest] = classes.filter(isDefaultClass).sort((a, b) => createdMs(b) - createdMs(a) || (nameOf(a) < nameOf(b) ? -1 : 1));
+  return newest && nameOf(newest);
+}
+const storageClassTable = (defaultClass: string | undefined): Printer =>
+  table(
+    named("Name", (o) => nameOf(o) + (nameOf(o) === defaultClass ? " (default)" : "")),
+    string("Provisioner", (o) => text(o["provisioner"] as Json)),
+    string("ReclaimPolicy", (o) => text(o["reclaimPolicy"] as Json, "Delete")),
+    string("VolumeBindingMode", (o) => text(o["volumeBindingMode"] as Json, "Immediate")),
+    string("AllowVolumeExpansion", (o) => o["allowVolumeExpansion"] === true),
+    AGE,
+  );
+
 export const EVENT: Printer = table(
   string("Last Seen", lastSeen),
   string("Type", (o) => text(o["type"] as Json)),
@@ -147,14 +163,7 @@ export const CLUSTER = {
     AGE,
     volumeMode,
   ),
-  storageClasses: table(
-    named("Name", (o) => nameOf(o) + (isDefaultClass(o) ? " (default)" : "")),
-    string("Provisioner", (o) => text(o["provisioner"] as Json)),
-    string("ReclaimPolicy", (o) => text(o["reclaimPolicy"] as Json, "Delete")),
-    string("VolumeBindingMode", (o) => text(o["volumeBindingMode"] as Json, "Immediate")),
-    string("AllowVolumeExpansion", (o) => o["allowVolumeExpansion"] === true),
-    AGE,
-  ),
+  storageClasses: { ...storageClassTable(undefined), forList: (classes) => storageClassTable(findDefaultClass(classes)) },
   volumeAttributesClasses: table(
     NAME,
     string("DriverName", (o) => text(o["driverName"] as Json)),

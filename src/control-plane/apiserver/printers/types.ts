@@ -18,6 +18,8 @@ export interface Printer {
   readonly columns: readonly Column[];
   cells(object: KubeObject, nowMs: number): readonly Json[];
   conditions?(object: KubeObject): readonly RowCondition[];
+  /** Returns the printer for the rows of this list, if a cell depends on the other objects in it. */
+  forList?(objects: readonly KubeObject[]): Printer;
   /** Rows are not in the order of names. */
   readonly order?: (a: KubeObject, b: KubeObject) => number;
 }

@@ -1,5 +1,5 @@
-import { equalJson, forbidden, type Json, type JsonObject, type KubeObject, notFound } from "../../../kube/meta/index.ts";
-import type { AdmissionPlugin, AdmissionRequest } from "../admission/types.ts";
+import { forbidden, type JsonObject, type KubeObject, notFound } from "../../../kube/meta/index.ts";
+import { type AdmissionPlugin, type AdmissionRequest, changesOnlyGcFields } from "../admission/index.ts";
 import { type Authorizer, decide, SYSTEM_MASTERS_GROUP } from "../chain/index.ts";
 import type { RbacAuthorizer } from "./authorizer.ts";
 import { lackingRules } from "./coverage.ts";
@@ -18,7 +18,7 @@ export function escalationCheck(rbac: RbacAuthorizer, authorizers: readonly Auth
     validate: async (request) => {
       const { row, object, user, old } = request;
       if (!object || row.group !== GROUP || user.groups.includes(SYSTEM_MASTERS_GROUP)) return;
-      if (old && isCleanup(object, old)) return;
+      if (old && changesOnlyGcFields(object, old)) return;
       if (row.resource === "roles" || row.resource === "clusterroles") {
         // As for any right to create: the address names no object yet, so one for some names does not count.
         const name = request.verb === "create" ? "" : request.name;
@@ -40,15 +40,6 @@ export function escalationCheck(rbac: RbacAuthorizer, authorizers: readonly Auth
       await covered(rbac, request, rules);
     },
   };
-}
-/**
- * Whether a write changes only what the garbage collector changes. Any other change needs the permissions that the object grants, even one of a
- * label: with the right label a role's rules become part of others that gather them.
- */
-function isCleanup(object: KubeObject, old: KubeObject): boolean {
-  const { ownerReferences: _o, finalizers: _f, managedFields: _m, resourceVersion: _r, ...metadata } = object.metadata;
-  const { ownerReferences: _, finalizers: _1, managedFields: _2, resourceVersion: _3, ...before } = old.metadata;
-  return equalJson({ ...object, metadata } as unknown as Json, { ...old, metadata: before } as unknown as Json);
 }
 function isGathering(role: KubeObject | undefined): boolean {
   const rule = role?.["aggregationRule"] as JsonObject | undefined;

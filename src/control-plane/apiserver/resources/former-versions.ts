@@ -189,7 +189,10 @@ const signingRequest: Renew = (o) => {
 };
 
 const EVENT = toStored(EVENT_CONVERSION);
-/** By apiVersion and kind. Versions that are not here have the fields of the stored one. */
+/**
+ * The key is the apiVersion and the kind. Other versions need no conversion, because their fields are those of the stored one. That
+ * includes the beta versions in which Kubernetes 1.37 stores the kinds that it serves as v1 for the first time.
+ */
 const RENEW: Readonly<Record<string, Renew | undefined>> = lookupTable({
   "admissionregistration.k8s.io/v1beta1 MutatingWebhookConfiguration": webhooks,
   "admissionregistration.k8s.io/v1beta1 ValidatingWebhookConfiguration": webhooks,

@@ -139,7 +139,9 @@ async function shownList(x: Exchange, items: readonly CachedObject[], output: Ou
   if (output.as === "object") return { ...shared, envelope: listFrame(x, meta), element: (i) => asItem(x, object(i)) };
   const envelope = shaped(x, [], output, meta, true);
   const element =
-    output.as === "Table" ? tableRow(x, envelope.apiVersion) : (o: KubeObject) => toPartialObjectMetadata(o, envelope.apiVersion) as Json;
+    output.as === "Table"
+      ? tableRow(x, envelope.apiVersion, () => items.map((_, i) => object(i)))
+      : (o: KubeObject) => toPartialObjectMetadata(o, envelope.apiVersion) as Json;
   return { ...shared, envelope, element: (i) => element(object(i)) };
 }
 

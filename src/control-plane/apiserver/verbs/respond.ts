@@ -158,8 +158,9 @@ function printerFor(x: Exchange) {
   if (!printer) throw failure("NotAcceptable", "the kind has no columns");
   return printer;
 }
-export function tableRow(x: Exchange, apiVersion: string): (object: KubeObject) => Json {
-  const printer = printerFor(x);
+export function tableRow(x: Exchange, apiVersion: string, readList?: () => readonly KubeObject[]): (object: KubeObject) => Json {
+  const ofKind = printerFor(x);
+  const printer = (readList && ofKind.forList?.(readList())) ?? ofKind;
   return (o) => {
     const conditions = printer.conditions?.(o) ?? [];
     const row = {

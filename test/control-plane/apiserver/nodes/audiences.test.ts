@@ -14,7 +14,7 @@ const STORED: Readonly<Record<string, object>> = {
 };
 const parts = {
   reader: { get: async (_group: string, resource: string, _namespace: string, name: string) => STORED[`${resource}/${name}`] },
-  mayRequestAudience: () => false,
+  isAuthorized: () => false,
 } as unknown as Parameters<typeof audienceFault>[3];
 
 test.each([

@@ -164,7 +164,7 @@ describe("a kubelet writes", () => {
     for (const [spec, why] of [
       [{ audiences: [] }, "node requested token not bound to a pod"],
       [{ audiences: [], boundObjectRef: { ...boundObjectRef, uid: "x" } }, "does not match the UID in record"],
-      [{ audiences: ["vault"], boundObjectRef }, 'audience "vault" not found in pod spec volume, system:node:n1 is not authorized'],
+      [{ audiences: ["vault"], boundObjectRef }, 'system:node:n1 is not authorized to request tokens for audience "vault"'],
     ] as const)
       expect(await refusalOf(ask(spec))).toMatchObject({ code: 403, message: expect.stringContaining(why) });
   });

@@ -25,7 +25,43 @@ interface Case {
 const template = { metadata: { labels: { app: "a" } }, spec: { restartPolicy: "Always", containers: [{ name: "c", image: "i" }] } };
 const old = { serviceName: "web", servicePort: 80 };
 const now = { service: { name: "web", port: { number: 80 } } };
+/** Kubernetes 1.37 stores these kinds in a beta version whose fields are those of v1. */
+const betaCase = (of: Resource, version: string, fields: object): Case => ({
+  apiVersion: `${of.group}/${version}`,
+  kind: of.kind,
+  of,
+  at: of.namespaced ? `${of.resource}/default` : of.resource,
+  stored: fields,
+  read: { apiVersion: `${of.group}/v1`, ...fields },
+});
+const conditionOf = (type: string) => ({ type, status: "True", reason: "Done", message: "", lastTransitionTime: "2020-01-01T00:00:00Z" });
+const requester = {
+  signerName: "example.com/s",
+  podName: "p",
+  podUID: "1",
+  serviceAccountName: "a",
+  serviceAccountUID: "2",
+  nodeName: "n",
+  nodeUID: "3",
+};
 const CASES: readonly Case[] = [
+  betaCase(RESOURCES.clusterTrustBundles, "v1beta1", { spec: { trustBundle: "anchors" } }),
+  betaCase(RESOURCES.podCertificateRequests, "v1beta1", {
+    spec: { ...requester, maxExpirationSeconds: 3_600, stubPKCS10Request: "AAAA", unverifiedUserAnnotations: { "example.com/a": "b" } },
+    status: { conditions: [conditionOf("Issued")], certificateChain: "chain", notAfter: "2020-01-02T00:00:00Z" },
+  }),
+  {
+    ...betaCase(RESOURCES.podCertificateRequests, "v1beta1", { spec: { ...requester, pkixPublicKey: "AAAA", proofOfPossession: "AAAA" } }),
+    read: { spec: { ...requester, maxExpirationSeconds: 86_400 } },
+  },
+  betaCase(RESOURCES.storageVersionMigrations, "v1beta1", {
+    spec: { resource: { group: "apps", resource: "deployments" } },
+    status: { conditions: [conditionOf("Succeeded")], resourceVersion: "7" },
+  }),
+  betaCase(RESOURCES.deviceTaintRules, "v1beta2", {
+    spec: { deviceSelector: { driver: "gpu.example.com" }, taint: { key: "k", effect: "NoExecute", timeAdded: "2020-01-01T00:00:00Z" } },
+    status: { conditions: [conditionOf("EvictionInProgress")] },
+  }),
   {
     apiVersion: "autoscaling/v1",
     kind: "HorizontalPodAutoscaler",
@@ -162,8 +198,14 @@ describe.each(Object.entries(FORMS))("stored as %s", (_, encode) => {
   test.each(CASES)("$apiVersion $kind is read, listed, changed and deleted", async (one) => {
     const name = `o-${++names}`;
     const { apiVersion, kind } = one;
-    await store(one, encode({ apiVersion, kind, metadata: metadataOf(name), ...one.stored } as KubeObject), name);
-    const objects = client.resource<Thing>(one.of, "default");
+    const metadata = metadataOf(name);
+    const { namespace, ...clusterMetadata } = metadata;
+    await store(
+      one,
+      encode({ apiVersion, kind, metadata: one.of.namespaced ? metadata : clusterMetadata, ...one.stored } as KubeObject),
+      name,
+    );
+    const objects = client.resource<Thing>(one.of, one.of.namespaced ? namespace : undefined);
     expect(await until("it is served", () => objects.get(name))).toMatchObject(one.read);
     const listed = (await objects.listAll()).items.find((o) => o.metadata.name === name);
     expect(listed).toMatchObject(one.read);

@@ -197,6 +197,7 @@ const SYSCTLS_29 = [
   "net.ipv4.tcp_keepalive_probes",
 ];
 const SYSCTLS_32 = [...SYSCTLS_29, "net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"];
+const SYSCTLS_37 = [...SYSCTLS_32, "net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"];
 const sysctls =
   (allowed: readonly string[]) =>
   ({ spec }: PodParts): Violation | undefined => {
@@ -239,6 +240,7 @@ export const BASELINE: readonly Check[] = [
     since(27, sysctls(SYSCTLS_27)),
     since(29, sysctls(SYSCTLS_29)),
     since(32, sysctls(SYSCTLS_32)),
+    since(37, sysctls(SYSCTLS_37)),
   ),
   baseline("windowsHostProcess", since(0, hostProcess)),
 ];

@@ -1,5 +1,6 @@
 import type { JsonObject } from "../../../../kube/meta/index.ts";
 import { pushAll, trimEndOf } from "../../../../lib/base/index.ts";
+import { certificateProjectionFiles } from "../certificates/projections.ts";
 import { child, has, objects, text } from "../shared/read.ts";
 
 /** An answer has room for some 4,000 characters of warnings. */
@@ -41,7 +42,7 @@ function sourcePlaces(source: JsonObject): readonly Place[] {
   if (has(map, "items")) return placesOf(map, `ConfigMap "${text(map, "name")}"`);
   if (has(secret, "items")) return placesOf(secret, `Secret "${text(secret, "name")}"`);
   if (has(downward, "items")) return placesOf(downward, "DownwardAPI");
-  return token === undefined ? [] : [{ path: text(token, "path"), source: "ServiceAccountToken" }];
+  return token === undefined ? certificateProjectionFiles(source) : [{ path: text(token, "path"), source: "ServiceAccountToken" }];
 }
 /** Earlier places that a later one lies in, or has below it, or shares. Each is kept with every folder above it, so that nothing is compared
  *  with all others. */

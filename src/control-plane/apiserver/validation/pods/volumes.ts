@@ -9,6 +9,7 @@ import {
   signOf,
 } from "../../../../kube/meta/index.ts";
 import { pushAll } from "../../../../lib/base/index.ts";
+import { certificateProjectionErrors } from "../certificates/projections.ts";
 import { claimSpecErrors } from "../core/claims.ts";
 import type { SourceRow } from "../core/volume-sources.ts";
 import * as sources from "../core/volume-sources.ts";
@@ -150,7 +151,10 @@ function projected(source: JsonObject, path: string, options: PodOptions): Error
     for (const item of objects(child(one, "downwardAPI"), "items"))
       pushAll(errors, [...downwardFile(item, `${at}.downwardAPI`), ...twice(text(item, "path"), text(item, "path"))]);
     pushAll(errors, tokenErrors(child(one, "serviceAccountToken"), `${at}.serviceAccountToken`, path, options));
-    const kinds = ["secret", "configMap", "downwardAPI", "serviceAccountToken"].filter((k) => has(one, k)).length;
+    pushAll(errors, certificateProjectionErrors(one, at, twice));
+    const kinds = ["secret", "configMap", "downwardAPI", "serviceAccountToken", "clusterTrustBundle", "podCertificate"].filter((k) =>
+      has(one, k),
+    ).length;
     if (kinds > 1) errors.push(forbiddenField(at, "may not specify more than 1 volume type per source"));
   });
   return errors;
