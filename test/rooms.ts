@@ -764,7 +764,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Which pods a node takes, and what it gives them: the scheduler's rules.
   "node/kubelet/allocation": { may: ["kube/api", "kube/meta", "node/kubelet/config", "control-plane/scheduler/cycle"], pure: true },
   // What a pod's containers see: variables, names, limits, files.
-  "node/kubelet/config": { may: ["lib/base", "kube/api", "kube/meta", "node/cri/api"], pure: true },
+  "node/kubelet/config": { may: ["lib/base", "lib/pki/codec", "kube/api", "kube/meta", "node/cri/api"], pure: true },
   // node: Docker's configuration, and the programs that supply logins.
   "node/kubelet/logins": {
     may: ["lib/base", "lib/host", "lib/host/text", "lib/host/programs", "kube/meta", "kube/schema", "node/cri/api", "node/kubelet/config"],

@@ -11,11 +11,13 @@ export interface ServedSocket {
   readonly service: Readonly<Record<string, Method>>;
   /** Absent: an empty answer. An error is INTERNAL. */
   readonly answers: Readonly<Record<string, (request: never) => unknown>>;
+  /** These methods stream their responses. Each gets a function that sends one. */
+  readonly streams?: Readonly<Record<string, (send: (response: object) => void) => void>>;
   readonly called?: (name: string, request: never) => void;
 }
 
 /** Serves the methods of a service at a Unix socket, as drivers do. Returns what ends it. */
-export async function serveSocket({ socket, service, answers, called }: ServedSocket): Promise<() => void> {
+export async function serveSocket({ socket, service, answers, streams, called }: ServedSocket): Promise<() => void> {
   const server = new grpc.Server();
   const same = (bytes: Buffer): Buffer => bytes;
   for (const [name, method] of Object.entries(service)) {
@@ -29,13 +31,19 @@ export async function serveSocket({ socket, service, answers, called }: ServedSo
         done({ code: grpc.status.INTERNAL, details: (error as Error).message });
       }
     };
+    const stream = streams?.[name];
+    const handleStream = (call: grpc.ServerWritableStream<Buffer, Buffer>): void =>
+      stream?.((response) => call.write(Buffer.from(method.response.encode(response as never).finish())));
     const definition = {
       path: method.path,
       requestStream: false,
-      responseStream: false,
+      responseStream: stream !== undefined,
       ...{ requestSerialize: same, requestDeserialize: same, responseSerialize: same, responseDeserialize: same },
     };
-    server.addService({ [`${serviceName}.${methodName}`]: definition }, { [`${serviceName}.${methodName}`]: handle });
+    server.addService(
+      { [`${serviceName}.${methodName}`]: definition },
+      { [`${serviceName}.${methodName}`]: stream === undefined ? handle : handleStream },
+    );
   }
   await new Promise<void>((done, fail) =>
     server.bindAsync(`unix:${socket}`, grpc.ServerCredentials.createInsecure(), (error) => (error ? fail(error) : done())),

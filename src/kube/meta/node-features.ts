@@ -1,6 +1,6 @@
 /**
  * What kubelets of some releases cannot do. Nodes name those that they can in `status.declaredFeatures`, and a pod that needs one goes to no other
- * node. Source: component-helpers/nodedeclaredfeatures of Kubernetes 1.36.
+ * node. Source: component-helpers/nodedeclaredfeatures of Kubernetes 1.37, without the features whose gates are off.
  */
 export const NODE_FEATURES = {
   webSockets: "ExtendWebSocketsToKubelet",

@@ -1,4 +1,4 @@
-import { generateKeyPair, type KeyObject, sign } from "node:crypto";
+import { generateKeyPair, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
 import { promisify } from "node:util";
 import type { Bytes } from "../base/index.ts";
 import { bits, explicit, integer, OBJECT_IDS, oid, sequence } from "./codec/index.ts";
@@ -22,6 +22,8 @@ const ecdsa = (namedCurve: string, hash: string, id: string): KeyType => ({
   hash,
   algorithm: sequence(oid(id)),
 });
+/** This takes microseconds, so it needs no other thread. */
+const generateEd25519: KeyType["generate"] = async () => generateKeyPairSync("ed25519");
 /** The names are those of a pod's `podCertificate.keyType`. */
 const KEY_TYPES = new Map<string, KeyType>([
   ["RSA3072", rsa(3072)],
@@ -29,7 +31,7 @@ const KEY_TYPES = new Map<string, KeyType>([
   ["ECDSAP256", ecdsa("P-256", "sha256", OBJECT_IDS.ecdsaWithSha256)],
   ["ECDSAP384", ecdsa("P-384", "sha384", "1.2.840.10045.4.3.3")],
   ["ECDSAP521", ecdsa("P-521", "sha512", "1.2.840.10045.4.3.4")],
-  ["ED25519", { generate: () => generate("ed25519", undefined), hash: null, algorithm: sequence(oid("1.3.101.112")) }],
+  ["ED25519", { generate: generateEd25519, hash: null, algorithm: sequence(oid("1.3.101.112")) }],
 ]);
 
 export interface StubRequest {

@@ -267,7 +267,8 @@ export class DriverVolumes {
     const now = await nodes.get(nodeName).catch(unlessGone);
     const owner = { apiVersion: "v1", kind: "Node", name: nodeName, uid: node.metadata.uid };
     if (now === undefined) await nodes.create({ metadata: { name: nodeName, ownerReferences: [owner] }, spec });
-    else await nodes.update({ ...now, spec });
+    // A CSINode that an earlier Node of this name owns would be garbage collected.
+    else await nodes.update({ ...now, metadata: { ...now.metadata, ownerReferences: [owner] }, spec });
   }
 
   #inTurn<T>(handle: string, work: () => Promise<T>): Promise<T> {

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Container, Pod } from "../../kube/api/index.ts";
+import type { Container, Pod, ResourceStatus } from "../../kube/api/index.ts";
 import type { Clock, Log } from "../../lib/host/index.ts";
 import type { ContainerAllocateResponse } from "../../lib/wire/gen/devices-plugin.ts";
 import type { Plugin } from "./plugin.ts";
@@ -68,6 +68,15 @@ export class NodeDevices {
         Object.entries(own).flatMap(([resource, { ids }]) => ids.map((id) => this.#device(resource, id))),
       ]),
     );
+  }
+  /** Returns the health of a container's devices, for its status. A device that its plugin does not list counts as healthy, as in the kubelet. */
+  resourceStatuses({ metadata }: Pod, container: Pick<Container, "name" | "resources">): readonly ResourceStatus[] {
+    // Most containers have no extended resource, and their status must not cost a file read.
+    if (!Object.keys(container.resources?.limits ?? {}).some((resource) => resource.includes("/"))) return [];
+    return Object.entries(this.#read(metadata.uid)[container.name] ?? {}).map(([name, { ids }]) => {
+      const devices = this.#plugins.find(name)?.plugin?.devices;
+      return { name, resources: ids.map((id) => ({ resourceID: id, health: devices?.get(id) === false ? "Unhealthy" : "Healthy" })) };
+    });
   }
   /** All that work, given or not. */
   offered(): readonly GivenDevice[] {

@@ -1,10 +1,11 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Container, type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../kube/api/index.ts";
+import { type Container, type Pod, RESOURCES, type ResourceClaim, type ResourceSlice, type ResourceStatus } from "../../kube/api/index.ts";
 import type { RestClient } from "../../kube/client/index.ts";
 import type { Clock, Log, Timer } from "../../lib/host/index.ts";
 import { PluginRegistry } from "../plugins/index.ts";
-import { CLAIM_DRIVERS, type ClaimDriver, type ClaimName } from "./driver.ts";
+import { type ClaimDriver, type ClaimName, claimDrivers } from "./driver.ts";
+import { UNKNOWN_HEALTH } from "./health-watch.ts";
 import { AWAY_MS_MAX } from "./limits.ts";
 import { claimsOf, refuseClaim, requestsOf } from "./pod-claims.ts";
 
@@ -15,11 +16,15 @@ export interface ClaimDevicesOptions {
   readonly nodeName: string;
   /** The kubelet's folder. */
   readonly root: string;
+  /** Called when `resourceStatuses` may return something else. */
+  readonly healthChanged: () => void;
 }
 interface PreparedDevice {
   /** Empty: it belongs to all of the claim's requests. */
   readonly requests: readonly string[];
   readonly cdiIds: readonly string[];
+  /** This is the pool's name, a slash and the device's name. Files of releases up to 0.10.0 lack it. */
+  readonly name?: string;
 }
 interface ClaimRecord extends ClaimName {
   /** Uids of this node's pods that use it. */
@@ -45,7 +50,12 @@ export class ClaimDevices {
     this.#o = options;
     this.#folder = join(options.root, "resource-claims");
     const folder = join(options.root, "plugins_registry");
-    this.#registry = new PluginRegistry({ ...options, kind: CLAIM_DRIVERS, folder, changed: async (drivers) => this.#follow(drivers) });
+    this.#registry = new PluginRegistry({
+      ...options,
+      kind: claimDrivers(options),
+      folder,
+      changed: async (drivers) => this.#follow(drivers),
+    });
   }
   async start(): Promise<void> {
     for (const file of await readdir(this.#folder).catch(() => [])) {
@@ -71,14 +81,35 @@ export class ClaimDevices {
   }
   /** Names by which the runtime knows what a container is to get. */
   cdiIdsFor(pod: Pod, container: Pick<Container, "name" | "resources">): readonly string[] {
-    const ids = [...requestsOf(pod, container)].flatMap(([claimName, requests]) => {
-      const record = [...this.#claims.values()].find((one) => one.name === claimName && one.namespace === pod.metadata.namespace);
-      const devices = Object.values(record?.devices ?? {}).flat();
-      const isWanted = ({ requests: own }: PreparedDevice): boolean =>
-        own.length === 0 || requests.some((name) => name === "" || own.includes(name));
-      return devices.filter(isWanted).flatMap(({ cdiIds }) => cdiIds);
-    });
+    const ids = [...requestsOf(pod, container)].flatMap(([claimName, requests]) =>
+      this.#selectDevices(pod, claimName, requests).flatMap(({ cdiIds }) => cdiIds),
+    );
     return [...new Set(ids)];
+  }
+  /** Returns the health of a container's devices, for its status. */
+  resourceStatuses(pod: Pod, { resources }: Pick<Container, "resources">): readonly ResourceStatus[] {
+    return (resources?.claims ?? []).flatMap(({ name, request = "" }) => {
+      const claimName = claimsOf(pod).find((claim) => claim.name === name)?.claimName ?? "";
+      const devices = this.#selectDevices(pod, claimName, [request]).flatMap(({ driver, name: device, cdiIds }) => {
+        const resourceID = cdiIds[0] ?? (device && `${driver}/${device}`);
+        const health = this.#registry.find(driver)?.health?.read(device ?? "") ?? UNKNOWN_HEALTH;
+        return resourceID ? [[resourceID, { resourceID, ...health }] as const] : [];
+      });
+      // The API refuses a repeated ID, which two shares of one device would have.
+      const unique = [...new Map(devices).values()];
+      return unique.length === 0 ? [] : [{ name: request === "" ? `claim:${name}` : `claim:${name}/${request}`, resources: unique }];
+    });
+  }
+  /** The request "" selects all devices of the claim. */
+  #selectDevices(
+    { metadata }: Pod,
+    claimName: string,
+    requests: readonly string[],
+  ): readonly (PreparedDevice & { readonly driver: string })[] {
+    const record = [...this.#claims.values()].find((one) => one.name === claimName && one.namespace === metadata.namespace);
+    return Object.entries(record?.devices ?? {})
+      .flatMap(([driver, devices]) => devices.map((device) => ({ ...device, driver })))
+      .filter(({ requests: own }) => own.length === 0 || requests.some((name) => name === "" || own.includes(name)));
   }
 
   async #prepare(pod: Pod): Promise<void> {
@@ -122,7 +153,11 @@ export class ClaimDevices {
     const own = wanted.filter(({ devices }) => driver in devices);
     const prepared = await this.#driver(driver).prepare(own.map(nameOf));
     for (const { uid } of own) {
-      const devices = (prepared.get(uid) ?? []).map((device) => ({ requests: device.requestNames, cdiIds: device.cdiDeviceIds }));
+      const devices = (prepared.get(uid) ?? []).map((device) => ({
+        requests: device.requestNames,
+        cdiIds: device.cdiDeviceIds,
+        name: `${device.poolName}/${device.deviceName}`,
+      }));
       const record = this.#record(uid);
       await this.#save({ ...record, devices: { ...record.devices, [driver]: devices } });
     }

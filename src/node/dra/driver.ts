@@ -1,6 +1,7 @@
 import { type ServiceError, SocketCalls, statusName } from "../../lib/wire/calls/index.ts";
 import { type Device, DRAPluginService } from "../../lib/wire/gen/dra-dra.ts";
 import type { Announcement, PluginKind } from "../plugins/index.ts";
+import { HEALTH_SERVICES, HealthWatch, type HealthWatchOptions } from "./health-watch.ts";
 import { ANSWER_BYTES_MAX, CALL_MS_MAX } from "./limits.ts";
 
 /** How drivers are told which claim is meant. */
@@ -17,14 +18,17 @@ const isKnown = (name: string): name is Service => Object.hasOwn(SERVICES, name)
 /** A driver of devices that runs on this node. */
 export class ClaimDriver {
   readonly name: string;
+  /** This is undefined if the driver does not report the health of its devices. */
+  readonly health: HealthWatch | undefined;
   readonly #calls: SocketCalls;
   readonly #version: string;
-  private constructor(name: string, calls: SocketCalls, version: string) {
+  private constructor(name: string, calls: SocketCalls, version: string, health: HealthWatch | undefined) {
     this.name = name;
+    this.health = health;
     this.#calls = calls;
     this.#version = version;
   }
-  static open({ name, endpoint, versions }: Announcement): ClaimDriver {
+  static open({ name, endpoint, versions }: Announcement, options: HealthWatchOptions): ClaimDriver {
     const service = versions.find(isKnown);
     if (service === undefined)
       throw new Error(`it offers ${versions.join(", ") || "no service"}, and this node speaks ${Object.keys(SERVICES).join(" and ")}`);
@@ -33,9 +37,16 @@ export class ClaimDriver {
         cause: error,
       });
     const calls = new SocketCalls(endpoint, { answerBytesMax: ANSWER_BYTES_MAX, timeoutMs: CALL_MS_MAX, errorOf });
-    return new ClaimDriver(name, calls, SERVICES[service]);
+    const healthService = HEALTH_SERVICES.find((one) => versions.includes(one));
+    return new ClaimDriver(
+      name,
+      calls,
+      SERVICES[service],
+      healthService === undefined ? undefined : new HealthWatch(calls, healthService, options),
+    );
   }
   close(): void {
+    this.health?.stop();
     this.#calls.close();
   }
 
@@ -61,11 +72,11 @@ export class ClaimDriver {
 }
 
 /** What such drivers say of themselves when they announce themselves. */
-export const CLAIM_DRIVERS: PluginKind<ClaimDriver> = {
+export const claimDrivers = (options: HealthWatchOptions): PluginKind<ClaimDriver> => ({
   type: "DRAPlugin",
   title: "DRA driver",
-  open: async (announced) => ClaimDriver.open(announced),
-};
+  open: async (announced) => ClaimDriver.open(announced, options),
+});
 
 /** In the kubelet's words. */
 function checkAnswers(

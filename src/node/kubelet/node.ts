@@ -12,6 +12,7 @@ import { NodeDevices, PodResourcesServer, removeUsualFolders } from "../devices/
 import { ClaimDevices } from "../dra/index.ts";
 import type { Access } from "./access/types.ts";
 import { type AgentOptions, capacityOf, type Machine, NodeAgent, readMachine } from "./agent/index.ts";
+import { createNodeCertificates } from "./certificates/index.ts";
 import { volumeFolder } from "./claims/index.ts";
 import { type ClusterDns, isCritical } from "./config/index.ts";
 import { nodeDocuments } from "./documents.ts";
@@ -101,8 +102,7 @@ export async function startKubelet(given: KubeletOptions): Promise<Kubelet> {
   const surroundings = await watchSurroundings(options);
   const pressures = () => guard.pressures;
   const drivers = new DriverVolumes({ client, clock, log, nodeName: name, root, changed: () => agent.tell() });
-  const devices = new NodeDevices({ clock, log, root, changed: () => agent.tell(), hasEnded: (uid) => pods.hasEnded(uid) });
-  const claimDevices = new ClaimDevices({ client, clock, log, nodeName: name, root });
+  const { devices, claimDevices } = createDevices(options, () => ({ pods, agent }));
   const pulls = await PullRecords.open(options);
   const logs = await LogFolders.open(root, options.logs ?? {}, log);
   const logins = await NodeLogins.open({ home: homedir(), providers: options.credentialProviders, ...options });
@@ -111,7 +111,7 @@ export async function startKubelet(given: KubeletOptions): Promise<Kubelet> {
   const informers = new InformerFactory(options);
   const podInformer = informers.of<Pod>(RESOURCES.pods, { fieldSelector: `spec.nodeName=${name}` });
   const searches = searchPaths(podInformer, () => context.dns);
-  const pods = new NodePods(context, podInformer, surroundings.node);
+  const pods: NodePods = new NodePods(context, podInformer, surroundings.node);
   const meter = new UsageMeter({ cri, clock, nodeName: name, root, pods: () => pods.measured() });
   const guard = new NodeGuard({
     clock,
@@ -131,7 +131,7 @@ export async function startKubelet(given: KubeletOptions): Promise<Kubelet> {
   const server = await serveNear({ ...at, port });
   const agent: NodeAgent = new NodeAgent({
     ...{ client, clock, log, cri, name, machine, address, version, pressures, devices: () => devices.resources() },
-    ...{ port: server.port, cloud: options.cloud, volumesInUse: () => drivers.inUse() },
+    ...{ port: server.port, cloud: options.cloud, events: surroundings.events, volumesInUse: () => drivers.inUse() },
   });
   const stopDevices = await serveDevices(devices, pods, options);
   await agent.register();
@@ -166,6 +166,19 @@ export async function startKubelet(given: KubeletOptions): Promise<Kubelet> {
       await Promise.all([informers.stop(), surroundings.stop()]);
     },
   };
+}
+
+function createDevices(
+  { client, clock, log, name, root }: KubeletOptions,
+  started: () => { readonly pods: NodePods; readonly agent: NodeAgent },
+) {
+  const changed = (): void => {
+    started().agent.tell();
+    started().pods.wake((pod) => pod.spec.containers.some((container) => devices.resourceStatuses(pod, container).length > 0));
+  };
+  const healthChanged = (): void => started().pods.wake(({ spec }) => spec.resourceClaims !== undefined);
+  const devices: NodeDevices = new NodeDevices({ clock, log, root, changed, hasEnded: (uid) => started().pods.hasEnded(uid) });
+  return { devices, claimDevices: new ClaimDevices({ client, clock, log, nodeName: name, root, healthChanged }) };
 }
 
 const volumesOf = ({ claims }: KubeletOptions) => (claims === undefined ? undefined : volumeFolder(claims));
@@ -281,6 +294,7 @@ async function contextOf(
     seccomp: { kind: options.seccompDefault ? "runtimeDefault" : "unconfined" },
     allocatable: () => capacityOf(machine).allocatable,
     services,
+    certificates: createNodeCertificates(name, { ...options, nodeUid: () => node()?.metadata.uid }),
     ...parts,
     groups,
   };

@@ -8,6 +8,7 @@ import type { RestClient } from "../../../src/kube/client/index.ts";
 import { SILENT } from "../../../src/lib/host/index.ts";
 import { RegistrationService } from "../../../src/lib/wire/gen/csi-registration.ts";
 import { DRAPluginService } from "../../../src/lib/wire/gen/dra-dra.ts";
+import { DRAResourceHealthService, HealthStatus } from "../../../src/lib/wire/gen/dra-health.ts";
 import { ClaimDevices } from "../../../src/node/dra/index.ts";
 import { MovableClock } from "../../kit/movable-clock.ts";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
@@ -24,6 +25,7 @@ class GpuDriver {
   readonly calls: string[] = [];
   refusal = "";
   status: unknown;
+  sendHealth: ((response: object) => void) | undefined;
   readonly #ends: (() => void)[] = [];
   readonly #versions: readonly string[];
   readonly #root: string;
@@ -59,7 +61,14 @@ class GpuDriver {
       }),
       nodeUnprepareResources: ({ claims }: Asked) => ({ claims: claims.map(({ uid }) => ({ key: uid, value: {} })) }),
     };
-    this.#ends.push(await serveSocket({ socket: endpoint, service: service as never, answers, called }));
+    const healthPath = `/${this.#versions.find((name) => name.endsWith("Health"))}/NodeWatchResources`;
+    const health = { ...DRAResourceHealthService.nodeWatchResources, path: healthPath };
+    const streams = {
+      health: (send: (response: object) => void) => {
+        this.sendHealth = send;
+      },
+    };
+    this.#ends.push(await serveSocket({ socket: endpoint, service: { ...service, health } as never, answers, streams, called }));
     const announced = {
       getInfo: () => ({ type: "DRAPlugin", name: DRIVER, endpoint, supportedVersions: this.#versions }),
       notifyRegistrationStatus: (status: object) => {
@@ -82,8 +91,9 @@ let client: RestClient;
 let root: string;
 let clock: MovableClock;
 let devices: ClaimDevices;
+let healthChanges = 0;
 const open = async (): Promise<void> => {
-  devices = new ClaimDevices({ client, clock, log: SILENT, nodeName: "n1", root });
+  devices = new ClaimDevices({ client, clock, log: SILENT, nodeName: "n1", root, healthChanged: () => void healthChanges++ });
   await devices.start();
 };
 beforeAll(async () => {
@@ -149,6 +159,41 @@ test.each([["v1.DRAPlugin"], ["v1beta1.DRAPlugin"]])(
     );
     expect(driver.calls).toEqual([`nodePrepareResources ${name}`, `nodeUnprepareResources ${name}`]);
     expect(idsOf(two)).toEqual([[], []]);
+    driver.stop();
+  },
+);
+
+test.each(["v1.DRAResourceHealth", "v1alpha1.DRAResourceHealth"])(
+  "the health that a driver reports with %s counts until its timeout",
+  async (service) => {
+    const driver = new GpuDriver(root, ["v1.DRAPlugin", service]);
+    await driver.start();
+    const claim = await claimFor("one");
+    const pod = podWith("one", claim, "back");
+    await devices.prepare(pod);
+    const readStatuses = () => pod.spec.containers.flatMap((container) => devices.resourceStatuses(pod, container));
+    const statuses = (health: object) => [
+      { name: "claim:gpu/back", resources: [{ resourceID: `gpu.test/card=${claim.metadata.name}-back`, ...health }] },
+    ];
+    expect(readStatuses()).toEqual(statuses({ health: "Unknown" }));
+    const send = await until("the stream is open", () => driver.sendHealth);
+    const changesBefore = healthChanges;
+    send({
+      devices: [
+        {
+          device: { poolName: "p", deviceName: "back" },
+          health: HealthStatus.UNHEALTHY,
+          message: "é".repeat(600),
+          healthCheckTimeoutSeconds: 600,
+        },
+      ],
+    });
+    await until("the change is announced", () => healthChanges > changesBefore);
+    clock.advance(60_000);
+    expect(readStatuses()).toEqual(statuses({ health: "Unhealthy", message: `${"é".repeat(510)}...` }));
+    clock.advance(600_000);
+    expect(readStatuses()).toEqual(statuses({ health: "Unknown" }));
+    expect(healthChanges).toBe(changesBefore + 2);
     driver.stop();
   },
 );

@@ -27,7 +27,15 @@ test("a node whose conditions change while it renews its lease still renews it o
   };
   const client = { resource: () => resource } as unknown as RestClient;
   const agent = new NodeAgent({
-    ...{ client, clock, log: SILENT, cri: new MemoryCri(() => clock.wallMs()), name: "n1", machine: await readMachine("/") },
+    ...{
+      client,
+      clock,
+      log: SILENT,
+      events: { event: () => {} },
+      cri: new MemoryCri(() => clock.wallMs()),
+      name: "n1",
+      machine: await readMachine("/"),
+    },
     ...{
       address: "127.0.0.1",
       port: 1,
@@ -71,7 +79,17 @@ test("a node whose runtime is gone for long says so until it is back", async () 
   const info = cri.info.bind(cri);
   const about = { address: "127.0.0.1", port: 1, version: "v1", pressures: () => [], volumesInUse: () => [] };
   const devices = () => ({ capacity: {}, allocatable: {} });
-  const agent = new NodeAgent({ client, clock, log: SILENT, cri, name: "n1", machine: await readMachine("/"), ...about, devices });
+  const agent = new NodeAgent({
+    client,
+    clock,
+    log: SILENT,
+    events: { event: () => {} },
+    cri,
+    name: "n1",
+    machine: await readMachine("/"),
+    ...about,
+    devices,
+  });
   const ready = (): string => {
     const condition = told.at(-1)?.conditions?.find(({ type }) => type === "Ready");
     return `${condition?.status} ${condition?.message}`;
@@ -105,7 +123,17 @@ test("a node that was marked as unknown reports its status with the next renewal
   const about = { address: "127.0.0.1", port: 1, version: "v1", pressures: () => [], volumesInUse: () => [] };
   const devices = () => ({ capacity: {}, allocatable: {} });
   const cri = new MemoryCri(() => clock.wallMs());
-  const agent = new NodeAgent({ client, clock, log: SILENT, cri, name: "n1", machine: await readMachine("/"), ...about, devices });
+  const agent = new NodeAgent({
+    client,
+    clock,
+    log: SILENT,
+    events: { event: () => {} },
+    cri,
+    name: "n1",
+    machine: await readMachine("/"),
+    ...about,
+    devices,
+  });
   /** Reports in so many rounds. */
   const reportsIn = async (rounds: number): Promise<number> => {
     const before = { ...counts };
@@ -158,7 +186,17 @@ test("a node is ready as soon as it has its part of the pods' network", async ()
   };
   const about = { address: "127.0.0.1", port: 1, version: "v1", pressures: () => [], volumesInUse: () => [] };
   const devices = () => ({ capacity: {}, allocatable: {} });
-  const agent = new NodeAgent({ client, clock, log: SILENT, cri, name: "n1", machine: await readMachine("/"), ...about, devices });
+  const agent = new NodeAgent({
+    client,
+    clock,
+    log: SILENT,
+    events: { event: () => {} },
+    cri,
+    name: "n1",
+    machine: await readMachine("/"),
+    ...about,
+    devices,
+  });
   await agent.register();
   expect(told).toEqual(["False"]);
   await agent.see({ ...node, spec: { podCIDR: "10.0.0.0/24" } } as never);

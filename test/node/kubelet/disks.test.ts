@@ -11,6 +11,7 @@ import { PodVolumes, removePodFolder } from "../../../src/node/kubelet/volumes/i
 import { missingProgram, missingRoot } from "../../kit/missing.ts";
 import { MovableClock } from "../../kit/movable-clock.ts";
 import { lacks } from "../../kit/needs.ts";
+import { NO_CERTIFICATES } from "./no-certificates.ts";
 
 const MIB = 1024 * 1024;
 const missingLoops = () => (existsSync("/dev/loop-control") ? undefined : "needs loop devices");
@@ -42,6 +43,7 @@ function disk({ fsType = "", mebibytes = 16, start = Buffer.alloc(0), mountOptio
   const clock = new MovableClock();
   async function mount(name: string, readOnly = false, fsGroup?: number) {
     const volumes = new PodVolumes({
+      certificates: NO_CERTIFICATES,
       ...{ client: { resource: () => resource } as unknown as RestClient, clock, root: join(root, name), metrics: new NodeMetrics(clock) },
       neighbours: () => [...running].map((other) => join(root, other)),
       node: () => ({ hostIps: [], podIps: [], allocatable: {} }),

@@ -28,10 +28,12 @@ import { openInside } from "../../../src/node/kubelet/volumes/open-inside.ts";
 import { missingRoot } from "../../kit/missing.ts";
 import { MovableClock } from "../../kit/movable-clock.ts";
 import { needing } from "../../kit/needs.ts";
+import { NO_CERTIFICATES } from "./no-certificates.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volumes-"));
 afterAll(() => removePodFolder(root));
 const volumes = new PodVolumes({
+  certificates: NO_CERTIFICATES,
   client: {} as RestClient,
   clock: createNodeClock(),
   root,
@@ -104,7 +106,7 @@ needing(missingRoot()).test("parts of volumes are unmounted before drivers take 
     {
       root: machine,
       drivers,
-      claimDevices: { prepare: release, release: async () => {}, cdiIdsFor: () => [] },
+      claimDevices: { prepare: release, release: async () => {}, cdiIdsFor: () => [], resourceStatuses: () => [] },
       logs: { remove: async () => {} },
     },
     { uid, name: "p" },
@@ -210,6 +212,7 @@ describe("a volume of a driver", () => {
     }),
   };
   const own = new PodVolumes({
+    certificates: NO_CERTIFICATES,
     client: client as unknown as RestClient,
     clock,
     root: join(root, "growing"),
@@ -252,6 +255,7 @@ describe("a local volume", () => {
   const pathFor = async (volume: ReturnType<typeof volumeAt>): Promise<string> => {
     const client = { resource: () => ({ get: async () => ({ ...volume, spec: { ...volume.spec, volumeName: volume.metadata.name } }) }) };
     const own = new PodVolumes({
+      certificates: NO_CERTIFICATES,
       client: client as unknown as RestClient,
       clock: createNodeClock(),
       root: join(root, "claiming"),

@@ -121,6 +121,7 @@ export const JSON_MESSAGES: Readonly<Record<string, readonly JsonField[]>> = {
   UnlockResponse: [["header","header","message:ResponseHeader",false,""]],
 };
 export const JSON_ENUMS: Readonly<Record<string, readonly string[]>> = {
+  HealthStatus: ["UNKNOWN","HEALTHY","UNHEALTHY"],
   PermissionType: ["READ","WRITE","READWRITE"],
   RangeRequestSortOrder: ["NONE","ASCEND","DESCEND"],
   RangeRequestSortTarget: ["KEY","VERSION","CREATE","MOD","VALUE"],

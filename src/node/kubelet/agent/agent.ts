@@ -1,6 +1,7 @@
 import { type Node, type NodeAddress, RESOURCES } from "../../../kube/api/index.ts";
 import {
   type ApiObject,
+  type EventRecorder,
   isAlreadyExists,
   isNotFound,
   microTimeText,
@@ -20,6 +21,7 @@ export interface AgentOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly cri: CriApi;
+  readonly events: Pick<EventRecorder, "event">;
   readonly name: string;
   readonly machine: Machine;
   readonly address: string;
@@ -39,6 +41,8 @@ export class NodeAgent {
   readonly #o: AgentOptions;
   /** When each condition got the value that it has. */
   readonly #since = new Map<string, { readonly status: string; readonly time: string }>();
+  /** Holds the reason of each condition for which the last event was recorded. */
+  readonly #recordedReasons = new Map<string, string>();
   #uid = "";
   #told = "";
   #toldMs = 0;
@@ -75,6 +79,7 @@ export class NodeAgent {
       }),
     );
     this.#uid = created.metadata.uid;
+    this.#recordEvent("Starting", "Starting kubelet.");
     await retryOnUnknownOutcome(() => this.#keep());
     this.#again();
   }
@@ -113,7 +118,18 @@ export class NodeAgent {
     const node = await nodes.patch(this.#o.name, "strategic", { status: patch }, { subresource: "status" });
     this.#told = text;
     this.#toldMs = nowMs;
+    for (const condition of status.conditions) this.#recordTransition(condition);
     await this.see(node);
+  }
+  #recordTransition({ type, reason }: { readonly type: string; readonly reason: string }): void {
+    if (this.#recordedReasons.get(type) === reason) return;
+    this.#recordedReasons.set(type, reason);
+    const eventReason = reason.replace("Kubelet", "Node");
+    this.#recordEvent(eventReason, `Node ${this.#o.name} status is now: ${eventReason}`);
+  }
+  /** `kubectl describe node` finds events by the node's UID. */
+  #recordEvent(reason: string, message: string): void {
+    this.#o.events.event({ apiVersion: "v1", kind: "Node", name: this.#o.name, uid: this.#uid }, "Normal", reason, message);
   }
   /** The node as the API has it: its part of the pods' network comes a moment after it has registered, and only then it is ready. */
   async see({ spec, status }: Node): Promise<void> {

@@ -14,6 +14,7 @@ export interface Machine {
   readonly kernel: string;
   readonly osImage: string;
   readonly hasAppArmor: boolean;
+  readonly isInUserNamespace: boolean;
   /** Huge pages that the kernel keeps apart, by size: `2Mi`. */
   readonly hugePages: Readonly<Record<string, number>>;
   /** In Go's words, which labels use. */
@@ -38,10 +39,15 @@ export async function readMachine(root: string): Promise<Machine> {
     kernel: release(),
     osImage: /^PRETTY_NAME="?([^"\n]*)/m.exec(os)?.[1] ?? "Linux",
     hasAppArmor: (await textOf("/sys/module/apparmor/parameters/enabled")).startsWith("Y"),
+    isInUserNamespace: isUserNamespace(await readFile("/proc/self/uid_map", "utf8").catch(() => undefined)),
     hugePages: await readHugePages(),
     architecture: ARCHITECTURES[arch()] ?? arch(),
   };
 }
+
+/** Only the initial namespace maps every ID to itself, and a kernel without user namespaces has no such file: user_namespaces(7). */
+export const isUserNamespace = (uidMap: string | undefined): boolean =>
+  uidMap !== undefined && uidMap.trim().split(/\s+/).join(" ") !== "0 0 4294967295";
 
 /** Their bytes by size. Source: the kernel's Documentation/admin-guide/mm/hugetlbpage.rst. */
 export async function readHugePages(root = "/sys/kernel/mm/hugepages"): Promise<Machine["hugePages"]> {

@@ -31,6 +31,7 @@ export const nodeLabels = ({ name, machine }: NodeFacts): Readonly<Record<string
 });
 
 const bytesText = (bytes: number): string => formatQuantity(quantityOf(BigInt(bytes), 0, "BinarySI"));
+const decimalText = (bytes: number): string => formatQuantity(quantityOf(BigInt(bytes), 0, "DecimalSI"));
 const kibibytes = (bytes: number): string => `${Math.floor(bytes / 1_024)}Ki`;
 /** Pods cannot have the memory of huge pages in another way. */
 export function capacityOf({ cpus, memoryBytes, diskBytes, hugePages }: Pick<Machine, "cpus" | "memoryBytes" | "diskBytes" | "hugePages">) {
@@ -38,11 +39,11 @@ export function capacityOf({ cpus, memoryBytes, diskBytes, hugePages }: Pick<Mac
   const pages = Object.entries({ "1Gi": 0, "2Mi": 0, ...hugePages }).map(([size, bytes]) => [`hugepages-${size}`, bytesText(bytes)]);
   const common = { cpu: String(cpus), pods: String(PODS_MAX), ...Object.fromEntries(pages) };
   return {
-    capacity: { ...common, memory: kibibytes(memoryBytes), "ephemeral-storage": kibibytes(diskBytes) },
+    capacity: { ...common, memory: kibibytes(memoryBytes), "ephemeral-storage": decimalText(diskBytes) },
     allocatable: {
       ...common,
       memory: kibibytes(Math.max(0, memoryBytes - MEMORY_RESERVED_BYTES - hugeBytes)),
-      "ephemeral-storage": String(Math.floor(diskBytes * DISK_SHARE)),
+      "ephemeral-storage": decimalText(Math.floor(diskBytes * DISK_SHARE)),
     },
   };
 }
@@ -123,6 +124,7 @@ export function nodeStatus(facts: NodeFacts, now: string, since: (type: string, 
       kubeProxyVersion: "",
       operatingSystem: "linux",
       architecture: machine.architecture,
+      runningInUserNamespace: machine.isInUserNamespace,
     },
     ...(runtime.handlers === undefined || runtime.handlers.length === 0
       ? {}

@@ -1,8 +1,18 @@
-import type { Container, DownwardAPIVolumeFile, KeyToPath, Pod, Volume, VolumeProjection } from "../../../kube/api/index.ts";
+import type {
+  ClusterTrustBundle,
+  Container,
+  DownwardAPIVolumeFile,
+  KeyToPath,
+  Pod,
+  PodCertificateProjection,
+  Volume,
+  VolumeProjection,
+} from "../../../kube/api/index.ts";
 import { type Bytes, utf8 } from "../../../lib/base/index.ts";
 import { ConfigError } from "./config-error.ts";
 import { fieldText, type NodeView, resourceText } from "./fields.ts";
 import { containersOf } from "./pod.ts";
+import { joinTrustAnchors } from "./trust-anchors.ts";
 
 /** A file of a volume, below its root. */
 export interface VolumeFile {
@@ -13,8 +23,17 @@ export interface VolumeFile {
   readonly owner?: number;
 }
 export type Data = ReadonlyMap<string, Bytes>;
+export interface CredentialBundle {
+  readonly keyPem: string;
+  readonly chainPem: string;
+}
+export interface CertificateFiles {
+  trustBundles(): readonly ClusterTrustBundle[];
+  /** Throws a ConfigError if the source has no certificate. */
+  credentialBundle(sourceIndex: number): CredentialBundle;
+}
 /** What volumes are filled with, as it is now; undefined: not there. */
-export interface FileSources {
+export interface FileSources extends CertificateFiles {
   configMap(name: string): Data | undefined;
   secret(name: string): Data | undefined;
   token(audience: string | undefined, expirationSeconds: number): Bytes;
@@ -28,21 +47,39 @@ export function filesOf(pod: Pod, volume: Volume, sources: FileSources): readonl
   if (secret !== undefined) return dataFiles(secretSource({ ...secret, name: secret.secretName ?? "" }, sources), secret.defaultMode);
   if (downwardAPI !== undefined) return downwardFiles(pod, downwardAPI.items ?? [], downwardAPI.defaultMode, sources);
   if (projected === undefined) return undefined;
-  const parts = { name: volume.name, mode: projected.defaultMode };
-  return joined((projected.sources ?? []).map((source) => () => projectedFiles(pod, source, parts, sources)));
+  return joined(
+    (projected.sources ?? []).map(
+      (source, index) => () => projectedFiles(pod, source, { name: volume.name, index, mode: projected.defaultMode }, sources),
+    ),
+  );
 }
 function projectedFiles(
   pod: Pod,
   source: VolumeProjection,
-  { name, mode }: { readonly name: string; readonly mode: number },
+  { name, index, mode }: { readonly name: string; readonly index: number; readonly mode: number },
   sources: FileSources,
 ): readonly VolumeFile[] {
   if (source.configMap !== undefined) return dataFiles(configMapSource(source.configMap, sources), mode);
   if (source.secret !== undefined) return dataFiles(secretSource(source.secret, sources), mode);
   if (source.downwardAPI !== undefined) return downwardFiles(pod, source.downwardAPI.items ?? [], mode, sources);
-  const token = source.serviceAccountToken;
-  if (token === undefined) throw new ConfigError(`volume "${name}" has a source that this node does not have`);
-  return [{ path: token.path, bytes: sources.token(token.audience, token.expirationSeconds), ...accessToTokens(pod, mode) }];
+  const { serviceAccountToken: token, clusterTrustBundle: bundle, podCertificate: certificate } = source;
+  const access = credentialAccess(pod, mode);
+  if (token !== undefined) return [{ path: token.path, bytes: sources.token(token.audience, token.expirationSeconds), ...access }];
+  if (bundle !== undefined) return [{ path: bundle.path, bytes: utf8(joinTrustAnchors(bundle, sources.trustBundles())), ...access }];
+  if (certificate !== undefined)
+    return certificateFiles(certificate, sources.credentialBundle(index)).map((file) => ({ ...file, ...access }));
+  throw new ConfigError(`volume "${name}" has a source that this node does not have`);
+}
+function certificateFiles(
+  { credentialBundlePath, keyPath, certificateChainPath }: PodCertificateProjection,
+  { keyPem, chainPem }: CredentialBundle,
+): readonly Pick<VolumeFile, "path" | "bytes">[] {
+  const files = [
+    [credentialBundlePath, keyPem + chainPem],
+    [keyPath, keyPem],
+    [certificateChainPath, chainPem],
+  ] as const;
+  return files.flatMap(([path, pem]) => (path ? [{ path, bytes: utf8(pem) }] : []));
 }
 /** All files, or one error that names everything that is wrong. */
 function joined(parts: readonly (() => readonly VolumeFile[])[]): readonly VolumeFile[] {
@@ -60,14 +97,14 @@ function joined(parts: readonly (() => readonly VolumeFile[])[]): readonly Volum
   if (first === undefined) return files;
   throw new ConfigError(others.length === 0 ? first : `[${[...wrong].join(", ")}]`);
 }
-/** Where it is known as whom the containers run, only they can read their token. */
-function accessToTokens(pod: Pod, mode: number): Pick<VolumeFile, "mode" | "owner"> {
+/** If the containers' user or group is known, only they can read tokens and certificates. */
+function credentialAccess(pod: Pod, mode: number): Pick<VolumeFile, "mode" | "owner"> {
   const { runAsUser, fsGroup } = pod.spec.securityContext ?? {};
   const [owner, ...others] = new Set(containersOf(pod).map((c) => c.securityContext?.runAsUser ?? runAsUser));
-  if (owner !== undefined && others.length === 0) return { mode: TOKEN_MODE, owner };
-  return { mode: fsGroup === undefined ? mode : TOKEN_MODE };
+  if (owner !== undefined && others.length === 0) return { mode: CREDENTIAL_MODE, owner };
+  return { mode: fsGroup === undefined ? mode : CREDENTIAL_MODE };
 }
-const TOKEN_MODE = 0o600;
+const CREDENTIAL_MODE = 0o600;
 
 interface Reference {
   readonly name?: string;

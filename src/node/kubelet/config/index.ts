@@ -1,7 +1,7 @@
 export { ConfigError } from "./config-error.ts";
 export { environmentOf, expand, type Sources, serviceVariables, type Variables } from "./environment.ts";
 export { type NodeView, wholeOf } from "./fields.ts";
-export { type Data, type FileSources, filesOf, type VolumeFile } from "./files.ts";
+export { type CertificateFiles, type CredentialBundle, type Data, type FileSources, filesOf, type VolumeFile } from "./files.ts";
 export { hugePageSize } from "./huge-pages.ts";
 export { dottedSysctl, groupsOf, namespacesOf, refuseRoot, securityOf, selinuxOf } from "./isolation.ts";
 export { type LimitFacts, podSizeOf, resourcesOf, type WholeLimits, wholeLimitsOf } from "./limits.ts";
@@ -9,3 +9,4 @@ export { type ClusterDns, dnsOf, type HostNames, hostNamesOf, hostsFile, parseRe
 export { allContainersOf, containersOf, isCritical, podText } from "./pod.ts";
 export { type ImageLogin, type Login, loginsFor, loginsIn, matchesImage, registryOf, repositoryName } from "./registries.ts";
 export { changedResources, ownResources, shownResources } from "./resources.ts";
+export { normalizeCertificates, selectsBundle } from "./trust-anchors.ts";

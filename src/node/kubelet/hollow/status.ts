@@ -85,11 +85,19 @@ function initStatus(c: Container, view: PodView, now: string): Fields {
 }
 
 type Verdict = Omit<PodCondition, "lastProbeTime" | "lastTransitionTime">;
+function sandboxReadiness({ phase }: PodView): Omit<Verdict, "type"> {
+  if (phase === "Running") return { status: "True" };
+  return {
+    status: "False",
+    reason: "PodSandboxNotReady",
+    message: phase === "Pending" ? "no pod sandbox exists" : "pod sandbox is not ready",
+  };
+}
 function conditionsOf(pod: Pod, view: PodView, now: string): readonly Fields[] {
   const waits = view.phase === "Pending";
   const containersReady = readiness(pod, view);
   const all: Verdict[] = [
-    { type: "PodReadyToStartContainers", status: waits ? "False" : view.phase === "Running" ? "True" : "False" },
+    { type: "PodReadyToStartContainers", ...sandboxReadiness(view) },
     initialized(pod, view, waits),
     { type: "Ready", ...gated(pod, containersReady) },
     { type: "ContainersReady", ...containersReady },

@@ -7,7 +7,8 @@ export interface Standing {
   readonly phase: NonNullable<Pod["status"]["phase"]>;
   readonly init: readonly ContainerStatus[];
   readonly regular: readonly ContainerStatus[];
-  readonly hasNetwork: boolean;
+  /** This says why containers cannot start in the sandbox, and is undefined if they can. */
+  readonly sandboxProblem: string | undefined;
   /** This is undefined if no restart rule of the pod can restart all containers. */
   readonly restartingAll: boolean | undefined;
   readonly resize: Resize;
@@ -31,7 +32,7 @@ export function conditionsOf(pod: Pod, standing: Standing, nowMs: number): reado
   const existing = pod.status?.conditions ?? [];
   const containersReady = containersReadiness(pod, standing);
   const own: readonly (readonly [string, Verdict])[] = [
-    ["PodReadyToStartContainers", { status: standing.hasNetwork ? "True" : "False" }],
+    ["PodReadyToStartContainers", sandboxReadiness(standing.sandboxProblem)],
     ["Initialized", initialization(pod, standing)],
     ["Ready", throughGates(pod, containersReady)],
     ["ContainersReady", containersReady],
@@ -59,6 +60,9 @@ export function conditionsOf(pod: Pod, standing: Standing, nowMs: number): reado
   };
   return [...others, ...[...resizes, ...own, ...late].map(write)];
 }
+
+const sandboxReadiness = (problem: string | undefined): Verdict =>
+  problem === undefined ? { status: "True" } : { status: "False", reason: "PodSandboxNotReady", message: problem };
 
 function initialization(pod: Pod, { phase, init, regular }: Standing): Verdict {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };

@@ -1,4 +1,4 @@
-import type { Container, Pod } from "../../../kube/api/index.ts";
+import type { Container, ContainerStatus, Pod } from "../../../kube/api/index.ts";
 import { formatQuantity, type JsonObject, podAmounts, secondsText } from "../../../kube/meta/index.ts";
 import { containersOf, podText } from "../config/index.ts";
 import { conditionsOf, type Resize, type Standing } from "./conditions.ts";
@@ -287,16 +287,15 @@ function statusOf(pod: Pod, observed: Observed, end: End | undefined, nowMs: num
   if (hasEnded && (sandbox?.isReady || observed.operations.isSandboxBusy)) return undefined;
   const moment = { observed, nowMs, isEnding: end !== undefined };
   const init = (pod.spec.initContainers ?? []).map((c) => containerStatus(pod, c, "init", moment));
-  const regular = pod.spec.containers.map((c) => containerStatus(pod, c, "regular", moment));
+  const regular = pod.spec.containers.map((c) => withDeviceHealth(containerStatus(pod, c, "regular", moment), observed));
   const ephemeral = (pod.spec.ephemeralContainers ?? []).map((c) => containerStatus(pod, c, "ephemeral", moment));
   const phase = hasEnded ? end.phase : phaseOf(init, regular, pod);
-  const hasNetwork = sandbox?.isReady === true && (pod.spec.hostNetwork === true || sandbox.ips.length > 0);
   const ips = pod.spec.hostNetwork ? hostIps : sandbox?.isReady ? sandbox.ips : (pod.status?.podIPs ?? []).map(({ ip }) => ip);
   const standing: Standing = {
     phase,
     init,
     regular,
-    hasNetwork,
+    sandboxProblem: findSandboxProblem(pod, observed),
     restartingAll: restartingAll(pod, observed),
     resize: hasEnded ? NO_RESIZE : resizeOf(pod, observed),
     disruption: observed.end?.kind === "evicted" && observed.end.isDisruption ? observed.end.message : undefined,
@@ -318,6 +317,16 @@ function statusOf(pod: Pod, observed: Observed, end: End | undefined, nowMs: num
     ...(standing.resize.inProgress && pod.status?.resources && { resources: pod.status.resources }),
     ...(ephemeral.length === 0 ? {} : { ephemeralContainerStatuses: ephemeral }),
   };
+}
+
+function findSandboxProblem({ spec }: Pod, { sandbox }: Observed): string | undefined {
+  if (sandbox === undefined) return "no pod sandbox exists";
+  if (!sandbox.isReady) return "pod sandbox is not ready";
+  return spec.hostNetwork === true || sandbox.ips.length > 0 ? undefined : "pod sandbox has no IP address";
+}
+function withDeviceHealth(status: ContainerStatus, { deviceHealth }: Observed): ContainerStatus {
+  const allocatedResourcesStatus = deviceHealth.get(status.name) ?? [];
+  return allocatedResourcesStatus.length === 0 ? status : { ...status, allocatedResourcesStatus };
 }
 
 const NO_RESIZE: Resize = { pending: undefined, inProgress: undefined };

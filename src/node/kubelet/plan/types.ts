@@ -1,4 +1,4 @@
-import type { Pod, ResourceRequirements } from "../../../kube/api/index.ts";
+import type { Pod, ResourceRequirements, ResourceStatus } from "../../../kube/api/index.ts";
 
 /** One run of a container, as the runtime tells of it. */
 export interface ContainerRun {
@@ -79,6 +79,8 @@ export interface Observed {
   readonly refusals: ReadonlyMap<string, Refusal>;
   /** By container id; no entry for those without probes. */
   readonly probes: ReadonlyMap<string, ProbeResults>;
+  /** Holds the health of the allocated devices, by container name. */
+  readonly deviceHealth: ReadonlyMap<string, readonly ResourceStatus[]>;
   readonly resize: ResizeView;
   /** The node does not take the pod. */
   readonly rejection: Refused | undefined;

@@ -5,6 +5,7 @@ import type { CriApi, SecurityProfile } from "../../cri/api/index.ts";
 import type { DriverVolumes } from "../../csi/index.ts";
 import type { NodeDevices } from "../../devices/index.ts";
 import type { ClaimDevices } from "../../dra/index.ts";
+import type { NodeCertificates } from "../certificates/index.ts";
 import type { ClusterDns, LimitFacts } from "../config/index.ts";
 import type { PressureType } from "../eviction/index.ts";
 import type { LogFolders } from "../log-folders/index.ts";
@@ -43,9 +44,10 @@ export interface NodeContext {
   /** Profile of containers that name none. */
   readonly seccomp: SecurityProfile;
   /** What plugins offer. */
-  readonly devices: Pick<NodeDevices, "allocate" | "partsFor">;
+  readonly devices: Pick<NodeDevices, "allocate" | "partsFor" | "resourceStatuses">;
   /** What drivers prepare for claims. */
-  readonly claimDevices: Pick<ClaimDevices, "prepare" | "release" | "cdiIdsFor">;
+  readonly claimDevices: Pick<ClaimDevices, "prepare" | "release" | "cdiIdsFor" | "resourceStatuses">;
+  readonly certificates: NodeCertificates;
   /** Control groups of whole pods. */
   readonly groups: PodGroups;
   /** Volumes that other programs mount. */

@@ -7,7 +7,7 @@ import type { Neighbours } from "../allocation/index.ts";
 import type { LoggedRun } from "../log-folders/index.ts";
 import type { NodeEnd } from "../plan/index.ts";
 import { isMirror, StaticWorkers } from "../static/index.ts";
-import { ClaimDisks, ProbeMetrics, volumeFamily } from "../telemetry/index.ts";
+import { ClaimDisks, certificateFamily, ProbeMetrics, volumeFamily } from "../telemetry/index.ts";
 import type { MeasuredPod } from "../usage/index.ts";
 import type { NodeContext } from "./context.ts";
 import { removeFolders, removeForgotten } from "./folders.ts";
@@ -68,6 +68,10 @@ export class NodePods {
   end({ metadata }: Pod, end: NodeEnd, graceSeconds: number): void {
     this.#workers.get(metadata.uid)?.end(end, graceSeconds);
   }
+  /** Updates the status of the pods that match. */
+  wake(matches: (pod: Pod) => boolean): void {
+    for (const worker of this.#workers.values()) if (matches(worker.pod)) worker.wake();
+  }
   /** What the node gave the pod is free for others. */
   hasEnded(uid: string): boolean {
     const worker = this.#workers.get(uid);
@@ -83,7 +87,12 @@ export class NodePods {
   async volumeFamilies(): Promise<readonly Family[]> {
     const volumes = [...this.#workers.values()].map((worker) => worker.volumes);
     const counts = { mounted: volumes.flatMap(({ mounted }) => mounted), wanted: volumes.flatMap(({ wanted }) => wanted) };
-    return [volumeFamily(counts), ...(await this.#claimDisks.families(volumes.flatMap(({ claims }) => claims)))];
+    const certificates = [...this.#workers.values()].flatMap((worker) => worker.certificates);
+    return [
+      volumeFamily(counts),
+      certificateFamily(certificates),
+      ...(await this.#claimDisks.families(volumes.flatMap(({ claims }) => claims))),
+    ];
   }
   find(namespace: string, name: string): PodWorker | undefined {
     return [...this.#workers.values()].find(({ pod: { metadata } }) => metadata.name === name && metadata.namespace === namespace);

@@ -5,6 +5,7 @@ import type { Timer } from "../../../lib/host/index.ts";
 import { pause } from "../../../lib/host/index.ts";
 import { NoRoomError } from "../../csi/index.ts";
 import type { Neighbours } from "../allocation/index.ts";
+import { CertificateSources, type CertificateStatus } from "../certificates/index.ts";
 import { allContainersOf, ConfigError } from "../config/index.ts";
 import { logName } from "../log-folders/index.ts";
 import {
@@ -57,6 +58,7 @@ export class PodWorker {
   readonly #allocation: PodAllocation;
   readonly #images: PodImages;
   readonly #volumes: PodVolumes;
+  readonly #certificates: CertificateSources;
   readonly #probers: PodProbers;
   readonly #record: PodRecord;
   readonly #finished: () => void;
@@ -82,6 +84,8 @@ export class PodWorker {
   #hasRun: boolean;
   #isDirty = false;
   #isRefreshing = false;
+  /** A certificate or trust bundle has changed since the last attempt to create the sandbox. */
+  #hasNewSources = false;
   #timer: (Timer & { readonly atMs: number }) | undefined;
 
   constructor(context: NodeContext, { pod, record, neighbours, finished }: PodWorkerOptions) {
@@ -96,7 +100,17 @@ export class PodWorker {
     const node = () => ({ hostIps: context.hostIps(), podIps: this.#ips(), allocatable: context.allocatable() });
     const { client, clock, drivers, metrics, claims } = context;
     const folders = () => neighbours().others.map(({ metadata }) => podFolder(context.root, metadata.uid));
+    this.#certificates = new CertificateSources({
+      ...context.certificates,
+      warn: (reason, message) => tell(context, this.#pod, { type: "Warning", reason, message }),
+      changed: () => {
+        this.#hasNewSources = true;
+        this.#volumes.markStale();
+        this.wake();
+      },
+    });
     this.#volumes = new PodVolumes({
+      certificates: this.#certificates,
       client,
       clock,
       drivers,
@@ -141,6 +155,9 @@ export class PodWorker {
   get volumes(): VolumeCounts & { readonly claims: readonly MountedClaim[] } {
     return this.#volumes.counts(this.#pod, this.allocated !== undefined);
   }
+  get certificates(): readonly CertificateStatus[] {
+    return this.#certificates.statuses;
+  }
   update(pod: Pod): void {
     if (this.#work === "sync") this.#work = "update";
     // An answer to a write of ours may be newer than the watch.
@@ -174,6 +191,7 @@ export class PodWorker {
     this.#isDirty = false;
     this.#timer?.cancel();
     this.#probers.stop();
+    this.#certificates.close();
     await this.#turn;
   }
 
@@ -200,6 +218,7 @@ export class PodWorker {
     if (this.#starting === undefined) this.#allocation.review(this.#pod, view);
     if (this.#allocation.isPending) this.#wakeAfter(RETRY_MS);
     if (this.#pod.metadata.deletionTimestamp !== undefined) this.#deletionSeenMs ??= this.#context.clock.monotonicMs();
+    if (this.#hasNewSources) this.#refusals.delete("");
     const plan = planPod(this.#allocation.of(this.#pod), this.#observed(view), nowMs);
     this.#allocation.follow(this.#pod, plan.status);
     // A scheduler may hear of the end, and send another pod, before the answer is here.
@@ -212,6 +231,7 @@ export class PodWorker {
     for (const action of plan.actions) this.#begin(action, view);
     if (plan.wakeMs !== undefined && plan.wakeMs > nowMs) this.#wakeAfter(plan.wakeMs - nowMs);
     if (view.sandbox?.isReady) this.#refreshVolumes();
+    else if (this.#stage !== "kept") this.#certificates.close();
   }
   /** On failure, the error names the pod. */
   async renewVolumes(): Promise<void> {
@@ -242,6 +262,7 @@ export class PodWorker {
       runs,
       refusals: new Map(this.#refusals),
       probes: this.#probers.results(),
+      deviceHealth: this.#deviceHealth(),
       resize: this.#allocation.view,
       rejection: this.#allocation.rejection,
       end: this.#end,
@@ -255,6 +276,13 @@ export class PodWorker {
       isGone: this.#stage === "gone",
       isReleased: this.#stage === "released",
     };
+  }
+  #deviceHealth(): Observed["deviceHealth"] {
+    const { devices, claimDevices } = this.#context;
+    const pod = this.#pod;
+    return new Map(
+      pod.spec.containers.map((c) => [c.name, [...devices.resourceStatuses(pod, c), ...claimDevices.resourceStatuses(pod, c)]]),
+    );
   }
   async #report(status: Pod["status"]): Promise<void> {
     const answer = await this.#record.write(this.#pod, status);
@@ -342,6 +370,7 @@ export class PodWorker {
       // The containers wait; their status has no reason of its own.
       this.#refusals.set("", { reason, message, retryMs: this.#context.clock.wallMs() + RETRY_MS });
     };
+    this.#hasNewSources = false;
     await this.#allocation.takeDevices(this.#pod);
     if (this.#allocation.rejection !== undefined) return;
     try {

@@ -148,3 +148,14 @@ export function volumeFamily({ mounted, wanted }: VolumeCounts): Family {
     ...counts("desired_state_of_world", wanted),
   ]);
 }
+
+export function certificateFamily(certificates: readonly { readonly signerName: string; readonly state: string }[]): Family {
+  const samples = Map.groupBy(certificates, ({ signerName }) => signerName)
+    .entries()
+    .flatMap(([signerName, ofSigner]) =>
+      Map.groupBy(ofSigner, ({ state }) => state)
+        .entries()
+        .map(([state, { length }]) => [{ signer_name: signerName, state }, length] as const),
+    );
+  return gauge("kubelet_podcertificate_states", "Number of podCertificate sources, by signer and state.", [...samples]);
+}

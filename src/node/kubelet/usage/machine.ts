@@ -16,17 +16,23 @@ export async function diskState(path: string): Promise<DiskState> {
   };
 }
 
+/** Reads /proc/meminfo. Huge pages are neither available nor part of the working set; the kernel already leaves them out of MemAvailable. */
+export function parseMemoryUse(
+  meminfo: string,
+  memoryBytes: number,
+): Pick<MachineLoad, "workingSetBytes" | "memoryBytes" | "availableBytes"> {
+  const readBytes = (line: RegExp): number => Number(line.exec(meminfo)?.[1] ?? 0) * KIBIBYTE;
+  const availableBytes = readBytes(/^MemAvailable: +(\d+)/m);
+  return { workingSetBytes: Math.max(0, memoryBytes - availableBytes - readBytes(/^Hugetlb: +(\d+)/m)), memoryBytes, availableBytes };
+}
+
 /** What the whole machine uses. `root`: a folder on the disk that pods write to. */
 export async function readMachineLoad(root: string, nowMs: number): Promise<Omit<MachineLoad, "cpuNanoCores">> {
   const busyMs = cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
   const [memory, load, processesMax] = await Promise.all([textOf("/proc/meminfo"), textOf("/proc/loadavg"), readProcessesMax()]);
-  const memoryBytes = totalmem();
-  const availableBytes = Number(/^MemAvailable:\s+(\d+)/m.exec(memory)?.[1] ?? 0) * KIBIBYTE;
   return {
     cpuNanos: busyMs * NANOS_PER_MS,
-    workingSetBytes: Math.max(0, memoryBytes - availableBytes),
-    memoryBytes,
-    availableBytes,
+    ...parseMemoryUse(memory, totalmem()),
     bootMs: nowMs - uptime() * 1_000,
     disk: await diskState(root),
     processes: Number(/\/(\d+) /.exec(load)?.[1] ?? 0),

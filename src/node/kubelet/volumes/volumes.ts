@@ -5,6 +5,7 @@ import { type PersistentVolume, type PersistentVolumeClaim, type Pod, RESOURCES,
 import type { RestClient } from "../../../kube/client/index.ts";
 import type { Clock } from "../../../lib/host/index.ts";
 import { type DriverVolume, type DriverVolumes, inlineVolume, volumeOfClaim } from "../../csi/index.ts";
+import type { CertificateSources } from "../certificates/index.ts";
 import { isFolderVolume, resizedStatusPatch } from "../claims/index.ts";
 import { ConfigError, containersOf, filesOf, type NodeView, type VolumeFile, wholeOf } from "../config/index.ts";
 import type { MountedClaim, NodeMetrics, VolumeCounts } from "../telemetry/index.ts";
@@ -32,6 +33,7 @@ export interface PodVolumesOptions {
   /** Returns the folders of the node's other pods that have not ended. */
   readonly neighbours?: () => readonly string[];
   readonly drivers: Pick<DriverVolumes, "publish" | "grow">;
+  readonly certificates: Pick<CertificateSources, "load">;
   readonly metrics: Pick<NodeMetrics, "mount">;
 }
 
@@ -55,6 +57,9 @@ export class PodVolumes {
   readonly #written = new Map<string, string>();
   #told = "";
   #freshUntilMs = Number.NEGATIVE_INFINITY;
+  /** These count the calls of `markStale`, and those among them that a completed refresh has covered. */
+  #changes = 0;
+  #writtenChanges = 0;
   #busy: Promise<void> = Promise.resolve();
   constructor(options: PodVolumesOptions) {
     this.#o = options;
@@ -64,7 +69,12 @@ export class PodVolumes {
   /** After how many milliseconds the files of the API may be old; undefined: the pod has none. */
   staleAfterMs(pod: Pod): number | undefined {
     if (!(pod.spec.volumes ?? []).some((volume) => this.#isRenewed(volume))) return undefined;
-    return this.#told === metadataText(pod) ? Math.max(0, this.#freshUntilMs - this.#o.clock.monotonicMs()) : 0;
+    if (this.#changes !== this.#writtenChanges || this.#told !== metadataText(pod)) return 0;
+    return Math.max(0, this.#freshUntilMs - this.#o.clock.monotonicMs());
+  }
+  /** A source has changed, so the next `prepare` rewrites the files, even if one is running now. */
+  markStale(): void {
+    this.#changes++;
   }
   #isRenewed(volume: Volume): boolean {
     return isFilled(volume) || this.#renewed.has(volume.name);
@@ -90,6 +100,7 @@ export class PodVolumes {
   async #prepareAll(pod: Pod): Promise<void> {
     const { volumes = [] } = pod.spec;
     const isFresh = this.staleAfterMs(pod) !== 0;
+    const changes = this.#changes;
     const failures: ConfigError[] = [];
     for (const volume of volumes) {
       // The files of an image are mounted by the runtime.
@@ -108,6 +119,7 @@ export class PodVolumes {
     if (failures[0] !== undefined) throw failures[0];
     // Only now it is known which ones their drivers renew.
     if (isFresh && this.staleAfterMs(pod) !== 0) return;
+    this.#writtenChanges = changes;
     this.#told = metadataText(pod);
     this.#freshUntilMs = this.#o.clock.monotonicMs() + REFRESH_MS;
   }
@@ -202,8 +214,10 @@ export class PodVolumes {
     const sources = volume.projected?.sources ?? [];
     const configMaps = [volume.configMap, ...sources.map((s) => s.configMap)].flatMap((ref) => (ref === undefined ? [] : [ref.name]));
     const secrets = [volume.secret?.secretName, ...sources.map((s) => s.secret?.name)].filter((name) => name !== undefined);
+    const certificates = await this.#o.certificates.load(pod, volume);
     await Promise.all([objects.load("configMap", configMaps), objects.load("secret", secrets), this.#tokens.load(pod, volume)]);
     return filesOf(pod, volume, {
+      ...certificates,
       configMap: (name) => objects.configMap(name),
       secret: (name) => objects.secret(name),
       token: (audience, expirationSeconds) => this.#tokens.of(audience, expirationSeconds),

@@ -3,7 +3,7 @@ import { availableParallelism, totalmem } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { choosesCluster } from "../../../cluster/settings/index.ts";
 import type { Snapshot } from "../../../faults/search/index.ts";
-import type { ConfigMap, VolumeMount } from "../../../kube/api/index.ts";
+import type { ClusterTrustBundle, ConfigMap, VolumeMount } from "../../../kube/api/index.ts";
 import { type Bytes, parseJson, utf8, utf8Text } from "../../../lib/base/index.ts";
 import { ConfigError, type Data, environmentOf, expand, filesOf, type NodeView } from "../../../node/kubelet/config/index.ts";
 import { SearchAbortedError } from "../types.ts";
@@ -215,6 +215,13 @@ export class LocalContainer {
       configMap: (source: string) => this.#readData("configmaps", source),
       secret: (source: string) => this.#readData("secrets", source),
       token: (audience: string | undefined) => utf8(this.#options.tokens.get(audience ?? API_AUDIENCE) ?? ""),
+      trustBundles: () =>
+        [...this.#options.clusterState.values()]
+          .filter(({ resource }) => resource.split(".")[0] === "clustertrustbundles")
+          .map(({ text }) => parseJson(text) as ClusterTrustBundle),
+      credentialBundle: (): never => {
+        throw new ConfigError("a podCertificate source needs a real node");
+      },
       node: LOCAL_NODE,
     };
     const files = volume && filesOf(pod, volume, sources);

@@ -148,6 +148,7 @@ export const CONTAINER_FIELDS: Readonly<Record<string, Outcomes>> = {
   ContainerRestartRule: { action: tested(PLAN), exitCodes: tested(PLAN) },
   ContainerRestartRuleOnExitCodes: { operator: tested(PLAN), values: tested(PLAN) },
   VolumeMount: {
+    bindMountOptions: DROPPED,
     name: volume({ emptyDir: {} }, { configMap: { name: "conf" } }),
     readOnly: mount({ readOnly: true }),
     recursiveReadOnly: refusedMount({ readOnly: true, recursiveReadOnly: "Enabled" }, "requested recursive read-only mode"),
@@ -170,10 +171,21 @@ export const CONTAINER_FIELDS: Readonly<Record<string, Outcomes>> = {
     terminationGracePeriodSeconds: tested(IN_TIME),
   },
   ExecAction: { command: container(probe({}), { readinessProbe: { exec: { command: ["other"] } } }) },
-  HTTPGetAction: { path: tested(PROBES), port: tested(PROBES), host: tested(PROBES), scheme: tested(PROBES), httpHeaders: tested(PROBES) },
+  HTTPGetAction: {
+    protocol: DROPPED,
+    path: tested(PROBES),
+    port: tested(PROBES),
+    host: tested(PROBES),
+    scheme: tested(PROBES),
+    httpHeaders: tested(PROBES),
+  },
   HTTPHeader: { name: tested(PROBES), value: tested(PROBES) },
   TCPSocketAction: { port: tested(PROBES), host: tested(PROBES) },
-  GRPCAction: { port: tested(PROBES), service: tested(PROBES) },
+  GRPCAction: {
+    mode: DROPPED,
+    port: tested(PROBES),
+    service: tested(PROBES),
+  },
   Lifecycle: {
     postStart: container({ lifecycle: { postStart: { exec: { command: ["begin"] } } } }),
     preStop: container({ lifecycle: { preStop: { exec: { command: ["end"] } } } }),

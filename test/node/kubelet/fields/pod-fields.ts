@@ -50,6 +50,7 @@ export const POD_FIELDS: Readonly<Record<string, Outcomes>> = {
     resources: pod({ resources: { limits: { memory: "64Mi" } } }),
     hostnameOverride: pod({ hostnameOverride: "other.example" }),
     schedulingGroup: DROPPED,
+    evictionResponders: DROPPED,
   },
   PodSecurityContext: {
     seLinuxOptions: pod({ securityContext: { seLinuxOptions: { level: "s0:c1" } } }),

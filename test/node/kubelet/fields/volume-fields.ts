@@ -3,6 +3,7 @@ import { DROPPED, elsewhere, noDriver, type Outcomes, tested, translated, volume
 const API = "src/control-plane/apiserver";
 const CSI = "test/node/csi/volumes.test.ts";
 const FILES = "test/node/kubelet/config/files.test.ts";
+const CERTIFICATES = tested("test/node/kubelet/certificates.test.ts");
 const VOLUMES = "test/node/kubelet/volumes.test.ts";
 const filled = (items: object[]): object => ({ configMap: { name: "conf", items } });
 const projected = (source: object): object => ({ projected: { sources: [source] } });
@@ -47,20 +48,27 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
     path: volume({ hostPath: { path: "/tmp" } }, { hostPath: { path: "/" } }),
     type: volume({ hostPath: { path: "/no/such", type: "Directory" } }, { hostPath: { path: "/", type: "Directory" } }),
   },
-  EmptyDirVolumeSource: { medium: volume({ emptyDir: { medium: "Memory" } }), sizeLimit: tested("test/node/kubelet/eviction.test.ts") },
+  EmptyDirVolumeSource: {
+    mode: DROPPED,
+    medium: volume({ emptyDir: { medium: "Memory" } }),
+    sizeLimit: tested("test/node/kubelet/eviction.test.ts"),
+  },
   SecretVolumeSource: {
+    defaultUser: DROPPED,
     secretName: volume({ secret: { secretName: "hidden" } }),
     items: volume({ secret: { secretName: "hidden", items: [{ key: "key", path: "other" }] } }, { secret: { secretName: "hidden" } }),
     defaultMode: volume({ secret: { secretName: "hidden", defaultMode: 0o400 } }, { secret: { secretName: "hidden" } }),
     optional: volume({ secret: { secretName: "none", optional: true } }, { secret: { secretName: "none" } }),
   },
   ConfigMapVolumeSource: {
+    defaultUser: DROPPED,
     name: volume({ configMap: { name: "conf" } }, { configMap: { name: "more" } }),
     items: volume(filled([{ key: "key", path: "other" }]), { configMap: { name: "conf" } }),
     defaultMode: volume({ configMap: { name: "conf", defaultMode: 0o400 } }, { configMap: { name: "conf" } }),
     optional: volume({ configMap: { name: "none", optional: true } }, { configMap: { name: "none" } }),
   },
   KeyToPath: {
+    user: DROPPED,
     key: volume(filled([{ key: "other", path: "p" }]), filled([{ key: "key", path: "p" }])),
     path: volume(filled([{ key: "key", path: "q" }]), filled([{ key: "key", path: "p" }])),
     mode: volume(filled([{ key: "key", path: "p", mode: 0o400 }]), filled([{ key: "key", path: "p" }])),
@@ -68,6 +76,7 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
   NFSVolumeSource: { server: tested(VOLUMES), path: tested(VOLUMES), readOnly: tested(VOLUMES) },
   PersistentVolumeClaimVolumeSource: { claimName: tested(VOLUMES), readOnly: tested(VOLUMES) },
   DownwardAPIVolumeSource: {
+    defaultUser: DROPPED,
     items: volume(downward({})),
     defaultMode: volume(
       { downwardAPI: { defaultMode: 0o400, items: [{ path: "p", fieldRef: { fieldPath: "metadata.uid" } }] } },
@@ -75,6 +84,7 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
     ),
   },
   DownwardAPIVolumeFile: {
+    user: DROPPED,
     path: volume(downward({ path: "q" }), downward({})),
     fieldRef: volume(downward({ fieldRef: { fieldPath: "metadata.uid" } }), downward({})),
     resourceFieldRef: volume(
@@ -84,6 +94,7 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
     mode: volume(downward({ mode: 0o400 }), downward({})),
   },
   ProjectedVolumeSource: {
+    defaultUser: DROPPED,
     sources: volume(projected({ configMap: { name: "conf" } })),
     defaultMode: volume(
       { projected: { defaultMode: 0o400, sources: [{ configMap: { name: "conf" } }] } },
@@ -95,8 +106,27 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
     downwardAPI: volume(projected({ downwardAPI: { items: [{ path: "p", fieldRef: { fieldPath: "metadata.name" } }] } })),
     configMap: volume(projected({ configMap: { name: "conf" } })),
     serviceAccountToken: volume(projected({ serviceAccountToken: { path: "token" } })),
-    clusterTrustBundle: DROPPED,
-    podCertificate: DROPPED,
+    clusterTrustBundle: CERTIFICATES,
+    podCertificate: CERTIFICATES,
+  },
+  ClusterTrustBundleProjection: {
+    name: CERTIFICATES,
+    signerName: CERTIFICATES,
+    labelSelector: CERTIFICATES,
+    optional: CERTIFICATES,
+    path: CERTIFICATES,
+    user: DROPPED,
+  },
+  LabelSelector: { matchLabels: CERTIFICATES, matchExpressions: elsewhere("src/kube/meta/label-selector.ts") },
+  PodCertificateProjection: {
+    signerName: CERTIFICATES,
+    keyType: CERTIFICATES,
+    maxExpirationSeconds: CERTIFICATES,
+    credentialBundlePath: CERTIFICATES,
+    keyPath: CERTIFICATES,
+    certificateChainPath: CERTIFICATES,
+    userAnnotations: CERTIFICATES,
+    user: DROPPED,
   },
   SecretProjection: {
     name: volume(projected({ secret: { name: "hidden" } })),
@@ -115,6 +145,7 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
     items: volume(projected({ downwardAPI: { items: [{ path: "p", fieldRef: { fieldPath: "metadata.name" } }] } })),
   },
   ServiceAccountTokenProjection: {
+    user: DROPPED,
     audience: tested(FILES),
     expirationSeconds: tested(FILES),
     path: volume(projected({ serviceAccountToken: { path: "token" } })),
@@ -145,7 +176,7 @@ export const VOLUME_FIELDS: Readonly<Record<string, Outcomes>> = {
     seLinuxMount: { kind: "as Kubernetes", why: "volumes have labels only on a machine with SELinux" },
     nodeAllocatableUpdatePeriodSeconds: tested("test/node/csi/room.test.ts"),
     serviceAccountTokenInSecrets: tested(CSI),
-    preventPodSchedulingIfMissing: DROPPED,
+    preventPodSchedulingIfMissing: elsewhere("src/control-plane/scheduler"),
   },
   TokenRequest: { audience: tested(CSI), expirationSeconds: tested(CSI) },
 };

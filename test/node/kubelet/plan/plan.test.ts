@@ -53,6 +53,7 @@ const observedOf = (runs: readonly (readonly [string, readonly ContainerRun[]])[
   operations: { isSandboxBusy: false, starting: undefined, isPulling: false, stopping: new Map(), resizing: new Set() },
   isGone: false,
   isReleased: false,
+  deviceHealth: new Map(),
   ...more,
 });
 /** The steps in short: their kind, and what they are about. */

@@ -1,0 +1,1 @@
+export { CertificateSources, type CertificateStatus, createNodeCertificates, type NodeCertificates } from "./certificate-sources.ts";
