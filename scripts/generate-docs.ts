@@ -1,7 +1,4 @@
 #!/usr/bin/env node
-// Writes docs/setup/cli.md from the built program's own help, docs/setup/configuration.md and cluster-configs/cluster.schema.json from the table of
-// configuration keys, docs/testing/fault-list.md from the tables of faults, and a section of docs/security/access.md from the table of access.
-// `--check`: says what is out of date instead, and ends with 1.
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -9,6 +6,10 @@ import { clusterSchema, referenceRows } from "../src/cluster/settings/schema.ts"
 import { assertDefined } from "../src/lib/base/index.ts";
 import { CALLERS, LISTENERS, ROUTES } from "../src/master/access/index.ts";
 import { faultPage } from "./fault-page.ts";
+// Writes docs/setup/cli.md from the built program's own help, docs/setup/configuration.md and cluster-configs/cluster.schema.json from the table of
+// configuration keys, docs/testing/fault-list.md from the tables of faults, and a section of docs/security/access.md from the table of access.
+// `--check`: says what is out of date instead, and ends with 1.
+import { GATES_TITLE, gatesSection } from "./kubernetes/page.ts";
 import { code, table } from "./markdown.ts";
 
 type Pair = readonly [name: string, text: string];
@@ -279,8 +280,14 @@ function security() {
   const from = text.indexOf(ACCESS_TITLE);
   return text.slice(0, from) + access() + text.slice(text.indexOf("\n## ", from));
 }
+function compatibility() {
+  const text = readFileSync(join(ROOT, "docs/compatibility.md"), "utf8");
+  const from = text.indexOf(GATES_TITLE);
+  return text.slice(0, from) + gatesSection() + text.slice(text.indexOf("\n## ", from));
+}
 
 const pages = {
+  "docs/compatibility.md": compatibility(),
   "docs/security/access.md": security(),
   "docs/testing/fault-list.md": faultPage(),
   "docs/setup/cli.md": cli(),

@@ -37,6 +37,7 @@ for (const v of [
 ])
   SPECIAL[`k8s.io.api.${v}.ExtraValue`] = "L";
 SPECIAL[`${META}.Verbs`] = "L";
+SPECIAL["k8s.io.api.authentication.v1.AttestationValue"] = "L";
 const SCALARS: Table = { string: "s", bool: "b", int32: "i", int64: "l", double: "d", bytes: "y" };
 /** Structs in the original: Go's omitempty has no effect on them, so their zero is printed. */
 const STRUCTS = "tuDaqo";

@@ -1,3 +1,4 @@
+import { recordSurface } from "./surface.ts";
 import "../kit/home.ts";
 
 import { resolve } from "node:path";
@@ -79,6 +80,7 @@ async function record(folders: readonly ApiFolder[], wanted: readonly string[]):
   for (const folder of folders) {
     const subject = await startUpstreamSubject(folder, peers);
     await stopping(subject, async () => {
+      if (folder === "http" && (wanted.length === 0 || wanted.includes("surface"))) await recordSurface(subject.kubeconfig);
       for (const file of chosen(apiFiles(folder), wanted)) {
         await recordApi(folder, file, subject.kubeconfig);
         console.log(`recorded ${folder}/${file}`);

@@ -1,12 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { HEALTH_CHECKS, type HealthFacts, healthPaths, isHealthPath } from "../../../src/control-plane/apiserver/health.ts";
 import { indexPath, issuerPaths } from "../../../src/control-plane/apiserver/paths.ts";
 import type { User } from "../../../src/control-plane/apiserver/resources/index.ts";
 import { builtinRows, ResourceTable } from "../../../src/control-plane/apiserver/resources/index.ts";
-import { needing } from "../../kit/needs.ts";
-import { DATA, MISSING_DATA } from "../../kube/schema/data.ts";
+import { readSurface } from "../../oracle/surface.ts";
 import { answered, asked } from "./asked.ts";
 
 const USER: User = { name: "u", uid: "", groups: [], extra: new Map() };
@@ -15,26 +12,19 @@ async function probe(url: string, facts: Partial<HealthFacts> = {}) {
   const { request, info } = asked(url);
   return answered(await healthPaths({ ...FINE, ...facts })(request, info, USER));
 }
-const recorded =
-  DATA !== undefined && existsSync(join(DATA, "endpoints-1.36.json"))
-    ? (JSON.parse(readFileSync(join(DATA, "endpoints-1.36.json"), "utf8")) as Readonly<Record<string, readonly string[]>>)
-    : undefined;
+const recorded = readSurface();
 
-/** The recording is of OpenShift's build, which removes these checks. */
-const NOT_RECORDED = ["/readyz/etcd", "/readyz/etcd-readiness"];
-
-needing(MISSING_DATA).describe("beside Kubernetes", () => {
+describe("beside Kubernetes", () => {
   test.each(["healthz", "livez", "readyz"] as const)("%s has the checks that probes know by name, in their order", (root) => {
     const names = HEALTH_CHECKS[root].map((c) => c.name);
-    expect(names.filter((name) => !NOT_RECORDED.includes(`/${root}/${name}`))).toEqual(recorded?.[root]);
+    expect(names).toEqual(recorded.checks[root]);
   });
 });
-needing(MISSING_DATA).test("the index lists what the original's lists", async () => {
+test("the index lists what the original's lists", async () => {
   const { request, info } = asked("/");
   const made = answered(await indexPath(new ResourceTable(builtinRows))(request, info, USER));
   const { paths } = JSON.parse(made.text) as { paths: string[] };
-  expect(recorded?.["index"]?.filter((p) => !paths.includes(p))).toEqual([]);
-  expect(paths.filter((p) => !recorded?.["index"]?.includes(p))).toEqual(NOT_RECORDED);
+  expect(paths).toEqual(recorded.paths);
 });
 
 test("who is well says ok, and more only when asked", async () => {

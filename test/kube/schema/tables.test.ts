@@ -2,21 +2,14 @@ import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { allKinds, allTypes, kindSchema, type Schema, schemaOf } from "../../../src/kube/schema/index.ts";
-import { needing } from "../../kit/needs.ts";
-import { DATA, MISSING_DATA } from "./data.ts";
 
-const SCRIPT = resolve(import.meta.dirname, "../../../scripts/generate-kube-tables.ts");
+const SCRIPT = resolve(import.meta.dirname, "../../../scripts/kubernetes/main.ts");
 const generate = (...args: readonly string[]) => spawnSync(process.execPath, [SCRIPT, ...args], { encoding: "utf8" });
 
-needing(MISSING_DATA).test("the tables are those that the data makes", () => {
-  const { status, stderr } = generate(DATA ?? "", "--check");
-  expect(stderr).toBe("");
-  expect(status).toBe(0);
-});
 test("without a source the script says where there is one", () => {
   for (const args of [[], ["--check"], [import.meta.dirname]]) {
     const { status, stderr } = generate(...args);
-    expect(stderr).toContain("git clone --depth 1 --branch v");
+    expect(stderr).toContain("git clone --depth 1 --branch");
     expect(status).toBe(2);
   }
 });

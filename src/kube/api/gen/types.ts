@@ -1089,7 +1089,7 @@ export interface TokenRequestSpec {
   readonly audiences: readonly string[] | null;
   readonly expirationSeconds: number;
   readonly boundObjectRef: BoundObjectReference | null;
-  readonly attestations?: Readonly<Record<string, AttestationValue>>;
+  readonly attestations?: Readonly<Record<string, readonly string[]>>;
 }
 export interface TokenRequestStatus {
   readonly token: string;
@@ -2072,9 +2072,6 @@ export interface BoundObjectReference {
   readonly apiVersion?: string;
   readonly name?: string;
   readonly uid?: string;
-}
-export interface AttestationValue {
-  readonly items: readonly string[] | null;
 }
 export interface ConfigMapNodeConfigSource {
   readonly namespace: string;

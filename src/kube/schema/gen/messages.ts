@@ -216,12 +216,11 @@ StatefulSetSpec:h replicas,1,i,po selector,2,61.LabelSelector,p template,3,26.Po
 StatefulSetStatus:h observedGeneration,1,l,o replicas,2,i, readyReplicas,3,i,o currentReplicas,4,i,o updatedReplicas,5,i,o currentRevision,6,s,o updateRevision,7,s,o collisionCount,9,i,po conditions,10,*.StatefulSetCondition,o availableReplicas,11,i,
 StatefulSetUpdateStrategy:h type,1,s,o rollingUpdate,2,.RollingUpdateStatefulSetStrategy,po
 @io.k8s.api.authentication.v1 authentication.k8s.io/v1
-AttestationValue:h items,1,*s,
 BoundObjectReference: kind,1,s,o apiVersion,2,s,o name,3,s,o uid,4,s,o
 SelfSubjectReview:K metadata,1,61.ObjectMeta, status,2,.SelfSubjectReviewStatus,
 SelfSubjectReviewStatus: userInfo,1,.UserInfo,
 TokenRequest:K metadata,1,61.ObjectMeta, spec,2,.TokenRequestSpec, status,3,.TokenRequestStatus,
-TokenRequestSpec::0.2.1.3 audiences,1,*s, boundObjectRef,3,.BoundObjectReference,p expirationSeconds,4,l,p attestations,5,%.AttestationValue,o
+TokenRequestSpec::0.2.1.3 audiences,1,*s, boundObjectRef,3,.BoundObjectReference,p expirationSeconds,4,l,p attestations,5,%L,o
 TokenRequestStatus: token,1,s, expirationTimestamp,2,t,
 TokenReview:K metadata,1,61.ObjectMeta, spec,2,.TokenReviewSpec,r status,3,.TokenReviewStatus,
 TokenReviewSpec: token,1,s,or audiences,2,*s,o

@@ -1,26 +1,14 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { aggregated, Discovery, groupList, resourceList } from "../../../../src/control-plane/apiserver/discovery/index.ts";
 import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
-import { needing } from "../../../kit/needs.ts";
-import { DATA, MISSING_DATA } from "../../../kube/schema/data.ts";
+import { readSurface } from "../../../oracle/surface.ts";
 import { answered, asked } from "../asked.ts";
 
-type Groups = {
-  readonly items: readonly { readonly metadata: { readonly name?: string }; readonly versions: readonly { readonly version: string }[] }[];
-};
-const recorded =
-  DATA === undefined
-    ? undefined
-    : (JSON.parse(readFileSync(join(DATA, "discovery-1.36.json"), "utf8")) as Readonly<Record<string, Groups>>);
+const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-/** The recorded documents leave out that what they say is current. */
-const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value, (key, inner) => (key === "freshness" ? undefined : inner)));
-
-needing(MISSING_DATA).describe("beside Kubernetes", () => {
+describe("beside Kubernetes", () => {
   test.each(["api", "apis"] as const)("the aggregated document of /%s is the original's, in its order", (which) => {
-    expect(plain(aggregated(builtinRows, which, "v2"))).toEqual(recorded?.[`/${which}`]);
+    expect(plain(aggregated(builtinRows, which, "v2"))).toEqual(readSurface().discovery[which]);
   });
 });
 

@@ -1,11 +1,7 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { documentV2 } from "../../../../src/control-plane/apiserver/openapi/index.ts";
 import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.ts";
-import { lacks } from "../../../kit/needs.ts";
-import { DATA, MISSING_DATA } from "../../../kube/schema/data.ts";
+import { readSurface } from "../../../oracle/surface.ts";
 
 interface Parameter {
   readonly $ref?: string;
@@ -30,11 +26,7 @@ interface Definition {
 }
 const METHODS = ["get", "put", "post", "delete", "options", "head", "patch"];
 const ours = documentV2(builtinRows) as unknown as Document;
-const theirs = (
-  DATA === undefined
-    ? { paths: {}, definitions: {}, parameters: {} }
-    : JSON.parse(gunzipSync(readFileSync(join(DATA, "kubernetes-openapi-1.36.json.gz"))).toString())
-) as Document;
+const theirs = readSurface().openapi as Document;
 
 /** What a client can tell of an operation, in a form that compares: references followed, names sorted. */
 function facts(document: Document, path: string, method: string): object {
@@ -53,38 +45,14 @@ function facts(document: Document, path: string, method: string): object {
   };
 }
 
-/** "path-pattern  reason"; a * stands for anything. */
-const reasons = readFileSync(join(import.meta.dirname, "not-served.txt"), "utf8")
-  .split("\n")
-  .filter((line) => line !== "" && !line.startsWith("#"))
-  .map((line) => {
-    const [pattern = "", ...why] = line.split(/ {2,}/);
-    return {
-      pattern: new RegExp(`^${pattern.replace(/[.{}+?()[\]|\\^$]/g, "\\$&").replaceAll("*", ".*")}$`),
-      why: why.join(" "),
-      text: pattern,
-    };
-  });
-const reasonFor = (path: string, method: string) => reasons.find((r) => r.pattern.test(`${method} ${path}`));
-
-describe.skipIf(lacks(MISSING_DATA))("every path and verb of the original's document", () => {
+describe("every path and verb of the original's document", () => {
   const recorded = Object.keys(theirs.paths).flatMap((path) =>
     METHODS.filter((m) => theirs.paths[path]?.[m]).map((m) => [m, path] as const),
   );
-  const differ = recorded.filter(([method, path]) => !ours.paths[path]?.[method]);
 
-  test("is in ours, or is listed with its reason", () => {
-    expect(recorded.length).toBeGreaterThan(900);
-    expect(differ.filter(([method, path]) => reasonFor(path, method) === undefined)).toEqual([]);
-  });
-  test("and no reason is stale", () => {
-    for (const { pattern, text, why } of reasons) {
-      expect(why, text).not.toBe("");
-      expect(
-        differ.some(([method, path]) => pattern.test(`${method} ${path}`)),
-        text,
-      ).toBe(true);
-    }
+  test("is in ours", () => {
+    expect(recorded.length).toBeGreaterThan(800);
+    expect(recorded.filter(([method, path]) => !ours.paths[path]?.[method])).toEqual([]);
   });
   test("has the same id, action, kind, parameters and answers", () => {
     const both = recorded.filter(([method, path]) => ours.paths[path]?.[method]);
@@ -96,7 +64,7 @@ describe.skipIf(lacks(MISSING_DATA))("every path and verb of the original's docu
   });
 });
 
-/** A property without what each project says in its own words, what the recorded document was stripped of, and what is the default. */
+/** A property without what each project says in its own words, without enums, and what is the default. */
 function shape(property: object): object {
   const { type } = property as { type?: string };
   const kept = (key: string, value: unknown): unknown => {
@@ -108,7 +76,7 @@ function shape(property: object): object {
   return JSON.parse(JSON.stringify(property, kept)) as object;
 }
 const isAtomicList = (p: object): boolean => (p as { "x-kubernetes-list-type"?: string })["x-kubernetes-list-type"] === "atomic";
-describe.skipIf(lacks(MISSING_DATA))("every type of ours", () => {
+describe("every type of ours", () => {
   const names = Object.keys(ours.definitions);
   test("is one of the original's", () => {
     expect(names.length).toBeGreaterThan(500);

@@ -5,8 +5,8 @@ import { type Printer, printerOf } from "../../../../src/control-plane/apiserver
 import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
 import { apiVersionOf, type GroupVersionKind, type Json, type KubeObject, parseApiVersion } from "../../../../src/kube/meta/index.ts";
 import { kindSchema, type ScalarType, type Schema } from "../../../../src/kube/schema/index.ts";
-import { needing } from "../../../kit/needs.ts";
-import { DATA, goldenObjects, MISSING_DATA } from "../../../kube/schema/data.ts";
+import { goldenObjects } from "../../../kube/schema/data.ts";
+import { readSurface } from "../../../oracle/surface.ts";
 
 const TABLE = new ResourceTable(builtinRows);
 const NOW = Date.parse("2030-01-01T00:00:00Z");
@@ -16,27 +16,9 @@ function printer(group: string, version: string, kind: string): Printer | undefi
   return row && served && printerOf(row, served);
 }
 
-type Recorded = { readonly columns: readonly (readonly [string, string, number, string?])[] };
-const recorded: readonly (readonly [string, Recorded])[] =
-  DATA === undefined
-    ? []
-    : Object.entries(JSON.parse(readFileSync(join(DATA, "printer-columns-1.36.json"), "utf8")) as Record<string, Recorded>).filter(
-        ([k]) => k !== "_meta",
-      );
-
-needing(MISSING_DATA).describe("columns are those that kubectl shows", () => {
-  const served = recorded.filter(([key]) => {
-    const [kind = "", version = "", group = ""] = key.split("/").reverse();
-    return printer(group, version, kind) !== undefined;
-  });
-  test("of nearly every kind that is served", () => {
-    expect(served.length).toBeGreaterThan(55);
-  });
-  test.each(served)("%s", (key, { columns }) => {
-    const [kind = "", version = "", group = ""] = key.split("/").reverse();
-    const made = printer(group, version, kind)?.columns.map((c) => [c.name, c.type, c.priority, ...(c.format === "" ? [] : [c.format])]);
-    expect(made).toEqual(columns);
-  });
+test.each(Object.entries(readSurface().columns))("the columns of %s are those that kubectl shows", (key, columns) => {
+  const [group = "", version = "", kind = ""] = key.split("/");
+  expect(printer(group, version, kind)?.columns).toMatchObject(columns);
 });
 
 test("kinds that are never stored have no table, component statuses do", () => {
