@@ -1,5 +1,5 @@
 // Records the responses of Kubernetes' own programs again.
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
@@ -12,7 +12,15 @@ export const RECORDABLE_FOLDERS: readonly ApiFolder[] = [...API_FOLDERS, LOOPS_F
 export function missingForRecording(folder: ApiFolder, peers: string): Missing {
   const programs = ["etcd", "kube-apiserver", ...(folder === LOOPS_FOLDER ? ["kube-controller-manager", "kube-scheduler"] : [])];
   const absent = programs.filter((program) => !existsSync(join(peers, program)));
-  return absent.length > 0 ? `${peers} lacks ${absent.join(", ")}` : missingForApi(folder);
+  if (absent.length > 0) return `${peers} lacks ${absent.join(", ")}`;
+  if (folder === "http" && !reportsWatchProgress(join(peers, "etcd"))) return "http needs etcd 3.4.31, 3.5.13 or later";
+  return missingForApi(folder);
+}
+
+/** On an older etcd, kube-apiserver refuses `sendInitialEvents`, and the recording would hold that refusal. */
+function reportsWatchProgress(etcd: string): boolean {
+  const [, minor = 0, patch = 0] = /\b3\.(\d+)\.(\d+)/.exec(execFileSync(etcd, ["--version"], { encoding: "utf8" }))?.map(Number) ?? [];
+  return minor > 5 || (minor === 5 && patch >= 13) || (minor === 4 && patch >= 31);
 }
 
 export const hasOnlyLoopback = (): boolean =>

@@ -21,7 +21,7 @@ const VARYING: readonly Rule[] = [
   [new RegExp(`-(?=[a-z]*\\d|[bcdfghjklmnpqrstvwxz]{8,10}\\b)${SUFFIX}{8,10}\\b`, "g"), "-<hash>"],
   [/\b(pod-template-hash|controller-revision-hash)([=:] ?"?)[\w-]+/g, "$1$2<hash>"],
   [new RegExp(`(-<hash>-|[a-z0-9]-)(?!debug|first|other)${SUFFIX}{5}\\b`, "g"), "$1<5>"],
-  [/\(x\d+ over [\dhms.]+\)/g, "(x<n> over <age>)"],
+  [/\(x\d+ over [\dydhms.]+\)/g, "(x<n> over <age>)"],
   [/\b[0-9a-f]{64}\b/g, "<sha256>"],
   [
     /(RBAC: allowed by ClusterRoleBinding) "system:(discovery|basic-user|public-info-viewer)" of ClusterRole "system:[a-z-]+"/g,

@@ -23,7 +23,7 @@ describe("access reviews", () => {
     ]);
     const both = of({ resourceAttributes, nonResourceAttributes: { path: "/x", verb: "get" } });
     expect(anybody.created(both)).toEqual([
-      'spec.nonResourceAttributes: Invalid value: {"Path":"/x","Verb":"get"}: cannot be specified in combination with resourceAttributes',
+      'spec: Invalid value: {"Path":"/x","Verb":"get"}: exactly one of nonResourceAttributes or resourceAttributes must be specified',
     ]);
   });
   test("a review has no name; a local one has its namespace", () => {
