@@ -88,30 +88,21 @@ const deletionOf = (pod: Pod): Action => (isBeingDeleted(pod) ? { kind: "wait" }
 function nextRemoval([highest, ...lower]: readonly Pod[], healthy: (pod: Pod) => boolean): readonly Action[] {
   return highest !== undefined && (healthy(highest) || lower.every(healthy)) ? [deletionOf(highest)] : [];
 }
-/** Updates pods from the last one down to the partition. */
+/** Replaces old pods from the last one down to the partition, as many at a time as may be unavailable. */
 function updates(
   { set, update }: Observed,
   replicas: readonly (Pod | undefined)[],
   healthy: (pod: Pod | undefined) => boolean,
 ): readonly Action[] {
-  const { partition = 0, maxUnavailable } = set.spec.updateStrategy.rollingUpdate ?? {};
-  if (maxUnavailable === undefined) return oneUpdate(replicas.slice(partition), update, healthy);
-  // As many at a time as may be unavailable.
-  let room = Math.max(1, scaled(maxUnavailable, replicasOf(set), "down")) - replicas.filter((p) => !healthy(p)).length;
-  const actions: Action[] = [];
-  for (let i = replicas.length - 1; i >= partition && room > 0; i--) {
-    const pod = replicas[i];
-    if (pod === undefined || isBeingDeleted(pod) || revisionOf(pod) === update) continue;
-    actions.push({ kind: "delete", pod });
-    room--;
-  }
-  return actions;
-}
-
-/** An old pod is replaced even if it is not healthy: the update may be what mends it. A new one must be healthy before the next is replaced. */
-function oneUpdate(replicas: readonly (Pod | undefined)[], update: string, healthy: (pod: Pod | undefined) => boolean): readonly Action[] {
-  const next = replicas.findLast((pod) => pod === undefined || !healthy(pod) || revisionOf(pod) !== update);
-  return next === undefined || isBeingDeleted(next) || revisionOf(next) === update ? [] : [{ kind: "delete", pod: next }];
+  const { partition = 0, maxUnavailable = 1 } = set.spec.updateStrategy.rollingUpdate ?? {};
+  const budget = Math.max(1, scaled(maxUnavailable, replicasOf(set), "down")) - replicas.filter((pod) => !healthy(pod)).length;
+  const outdated = replicas
+    .slice(partition)
+    .filter((pod): pod is Pod => pod !== undefined && !isBeingDeleted(pod) && !isOver(pod) && revisionOf(pod) !== update)
+    .reverse();
+  // Replacing an unavailable pod costs no availability, and the update may be what fixes it. Only the policy Parallel gets here with one.
+  const unavailable = outdated.filter((pod) => !healthy(pod));
+  return [...unavailable, ...outdated.filter(healthy).slice(0, Math.max(0, budget))].map(deletionOf);
 }
 
 interface Counted extends Observed {
@@ -130,7 +121,7 @@ export function statusOf({ set, pods, current, update, collisions, nowMs, create
     updated: living.filter((r) => r === update).length,
   };
   const wanted = replicasOf(set);
-  const isDone = isRolling(set) && n.updated === wanted && n.ready === wanted && n.replicas === wanted;
+  const isDone = n.updated === wanted && n.ready === wanted && n.replicas === wanted;
   const count = (name: string, value: number): object => (value === 0 ? {} : { [name]: value });
   return {
     ...(set.metadata.generation === undefined ? {} : { observedGeneration: set.metadata.generation }),
