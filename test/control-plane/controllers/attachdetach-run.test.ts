@@ -103,7 +103,7 @@ test("a ReadWriteOnce volume goes from node to node, never to two, also under a 
   });
   expect(loop.told).toEqual([
     'one SuccessfulAttachVolume: AttachVolume.Attach succeeded for volume "data" ',
-    'two FailedAttachVolume: Multi-Attach error for volume "data" Volume is already used by pod(s) one',
+    'two FailedAttachVolume: Waiting for detach for volume "data" Volume is already used by pod(s) one',
   ]);
 
   await loop.stop();

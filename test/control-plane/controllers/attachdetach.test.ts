@@ -91,12 +91,16 @@ describe("pods that wait for a volume are told", () => {
   const near = { namespace: "a", name: "p1" };
   const far = { namespace: "b", name: "secret" };
   const cases = [
-    { name: "of no pod", users: [], why: "already exclusively attached to one node and can't be attached to another" },
+    {
+      name: "of no pod",
+      users: [],
+      why: "already exclusively attached to one node, waiting on detach before it can be attached to another node",
+    },
     { name: "of pods beside them", users: [near, { ...near, name: "p2" }], why: "already used by pod(s) p1, p2" },
     { name: "of pods elsewhere without their names", users: [far], why: "already used by 1 pod(s) in different namespaces" },
     { name: "of both", users: [near, far], why: "already used by pod(s) p1 and 1 pod(s) in different namespaces" },
   ];
   test.each(cases)("$name", ({ users, why }) =>
-    expect(multiAttachText("pv", "a", users)).toBe(`Multi-Attach error for volume "pv" Volume is ${why}`),
+    expect(multiAttachText("pv", "a", users)).toBe(`Waiting for detach for volume "pv" Volume is ${why}`),
   );
 });

@@ -4,7 +4,8 @@ import type {
   Enqueue,
   RunningController,
 } from "../../../src/control-plane/controllers/framework/types.ts";
-import { type ApiObject, Informer, type Resource, type RestClient } from "../../../src/kube/client/index.ts";
+import { type ApiObject, Informer, type ObjectReference, type Resource, type RestClient } from "../../../src/kube/client/index.ts";
+import { LATEST_RELEASE } from "../../../src/kube/meta/index.ts";
 import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
 import { MovableClock } from "../../kit/movable-clock.ts";
 
@@ -28,10 +29,20 @@ export class OneLoop {
       return known;
     };
     const events = {
-      event: (about: ApiObject, _: string, reason: string, message: string) =>
-        void this.told.push(`${about.metadata.name} ${reason}: ${message}`),
+      event: (about: ApiObject | ObjectReference, _: string, reason: string, message: string) =>
+        void this.told.push(`${"metadata" in about ? about.metadata.name : about.name} ${reason}: ${message}`),
     };
-    const context = { client, informers: { of }, clock, random, log, events, options: {} } as unknown as ControllerContext;
+    const context = {
+      client,
+      informers: { of },
+      clock,
+      random,
+      log,
+      events,
+      eventsAs: () => events,
+      options: {},
+      release: LATEST_RELEASE,
+    } as unknown as ControllerContext;
     this.#running = row.create(context);
     const enqueue = Object.assign((key: string) => void this.#keys.add(key), { after: () => {} }) as Enqueue;
     this.#ends = this.#running.watches.map((watch) => watch.start(enqueue));

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { pvcProtectionController } from "../../../src/control-plane/controllers/volumeprotection/claims.ts";
 import { CLAIM_FINALIZER } from "../../../src/control-plane/controllers/volumeprotection/plan.ts";
 import type { ApiObject, Resource } from "../../../src/kube/client/index.ts";
+import { LATEST_RELEASE } from "../../../src/kube/meta/index.ts";
 import { stored } from "../../kit/stored.ts";
 import { violation } from "../../kit/violation.ts";
 import { Cache } from "./decisions/scripted.ts";
@@ -27,7 +28,7 @@ function startController() {
     },
   });
   const informers = { of: ({ kind }: Resource) => (kind === "Pod" ? new Cache() : claims) };
-  const controller = pvcProtectionController.create({ client: { resource }, informers } as never);
+  const controller = pvcProtectionController.create({ client: { resource }, informers, release: LATEST_RELEASE } as never);
   for (const watch of controller.watches) watch.start(Object.assign(() => {}, { after: () => {} }));
   return {
     addPodUsing: (claimName: string, namespace = "ns"): void => {

@@ -66,7 +66,7 @@ export function multiAttachText(
   const elsewhere = `${far} pod(s) in different namespaces`;
   const why =
     users.length === 0
-      ? "Volume is already exclusively attached to one node and can't be attached to another"
+      ? "Volume is already exclusively attached to one node, waiting on detach before it can be attached to another node"
       : `Volume is already used by ${near.length === 0 ? elsewhere : `pod(s) ${near.join(", ")}${far > 0 ? ` and ${elsewhere}` : ""}`}`;
-  return `Multi-Attach error for volume ${JSON.stringify(volume)} ${why}`;
+  return `Waiting for detach for volume ${JSON.stringify(volume)} ${why}`;
 }

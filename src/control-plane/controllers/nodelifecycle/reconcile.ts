@@ -65,6 +65,8 @@ class NodeLifecycle implements RunningController {
   /** Nodes that are ready and count for their zone. */
   readonly #alive = new Set<string>();
   #isCutOff = false;
+  /** The server has shown a Lease of this revision. Until the cache has it too, no node is marked as silent. */
+  #leaseRevision = 0n;
   readonly #ranges = new PodRanges();
   readonly #done = new Map<string, Done>();
   /** The last check of each node's health, and whether the node was ready then. */
@@ -167,8 +169,17 @@ class NodeLifecycle implements RunningController {
     const grace = ready === undefined ? STARTUP_GRACE_MS : (this.#x.options.nodeMonitorGraceMs ?? GRACE_MS);
     if (now - before.seenMs <= grace * heartbeatFactor(node, lease)) return false;
     const conditions = silentConditions(node, timeText(clock.wallMs()));
-    if (conditions === undefined) return false;
+    if (conditions === undefined || (await this.#isLeaseStale(name, lease))) return false;
     await this.#client().unread.patch(name, "strategic", { status: { conditions } }, { subresource: "status" });
+    return true;
+  }
+  /** A cache that lags behind would make every node look silent, so the Lease is read from the server. A failed read is retried. */
+  async #isLeaseStale(name: string, cached: Lease | undefined): Promise<boolean> {
+    if (BigInt(this.#leases.revision) < this.#leaseRevision) return true;
+    const live = await this.#x.client.resource<Lease>(RESOURCES.leases, NODE_LEASES).get(name).catch(ignoreNotFoundError);
+    if (live === undefined || live.metadata.resourceVersion === cached?.metadata.resourceVersion) return false;
+    const revision = BigInt(live.metadata.resourceVersion);
+    if (revision > this.#leaseRevision) this.#leaseRevision = revision;
     return true;
   }
   #client() {

@@ -191,7 +191,8 @@ export function claimStatus(
   const status: Partial<PersistentVolumeClaimStatus> = claim.status ?? {};
   if (volume === undefined) {
     const isSaid = status.phase === phase && status.accessModes === undefined && status.capacity === undefined;
-    return isSaid ? undefined : { phase };
+    const { accessModes: _modes, capacity: _capacity, currentVolumeAttributesClassName: _class, ...kept } = status;
+    return isSaid ? undefined : { ...kept, phase };
   }
   const { accessModes = [], capacity, volumeAttributesClassName } = volume.spec;
   if (status.phase === phase && accessModes.join() === status.accessModes?.join()) return undefined;

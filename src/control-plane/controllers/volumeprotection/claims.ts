@@ -1,11 +1,14 @@
 import { type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../kube/api/index.ts";
-import { controllerOf, type Informer, keyOf, type RestClient } from "../../../kube/client/index.ts";
+import { controllerOf, type Informer, keyOf, type RestClient, timeText } from "../../../kube/client/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
 import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.ts";
+import { ignoreNotFoundOrConflict } from "../shared/gone.ts";
 import { claimOf, indexClaims } from "../shared/indexes.ts";
 import { writeFinalizers } from "./finalizers.ts";
 import { CLAIM_FINALIZER, plan } from "./plan.ts";
+import { isTerminated, planUsage } from "./usage.ts";
 
-/** Claims stay as long as a pod that was given a node uses them. */
+/** Keeps a PVC as long as a pod with a node uses it, and reports in the condition Unused since when no pod references it. */
 export const pvcProtectionController: ControllerDefinition = {
   name: "persistentvolumeclaim-protection",
   account: "pvc-protection-controller",
@@ -35,8 +38,12 @@ class ClaimProtection implements RunningController {
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #pods: Informer<Pod>;
   readonly #live: LivePods;
-  constructor({ informers, client }: ControllerContext) {
+  readonly #clock: Clock;
+  readonly #reportsUsage: boolean;
+  constructor({ informers, client, clock, release }: ControllerContext) {
     this.#client = client;
+    this.#clock = clock;
+    this.#reportsUsage = release.isOn("PersistentVolumeClaimUnusedSinceTime");
     this.#claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
     this.#pods = indexClaims(informers.of<Pod>(RESOURCES.pods));
     this.#live = new LivePods(client);
@@ -45,8 +52,9 @@ class ClaimProtection implements RunningController {
         this.#live.note(claim, kind === "delete");
         return kind === "delete" ? undefined : [keyOf(claim)];
       }),
-      watching(this.#pods, (pod, { kind }) => {
-        if (kind !== "delete" && !isShutDown(pod)) return undefined;
+      watching(this.#pods, (pod, { kind, old }) => {
+        const changesUsage = this.#reportsUsage && (old === undefined || isTerminated(old) !== isTerminated(pod));
+        if (kind !== "delete" && !isShutDown(pod) && !changesUsage) return undefined;
         return (pod.spec.volumes ?? []).flatMap((volume) => {
           const claim = claimOf(pod, volume);
           return claim === undefined ? [] : `${pod.metadata.namespace}/${claim}`;
@@ -58,12 +66,24 @@ class ClaimProtection implements RunningController {
   async reconcile(key: string): Promise<undefined> {
     const claim = this.#claims.lister.get(key);
     if (claim === undefined) return undefined;
-    const finalizers = plan(claim, CLAIM_FINALIZER, () => this.#pods.lister.by("claim", key).some((pod) => usesClaim(pod, claim)));
+    const pods = this.#pods.lister.by("claim", key);
+    const finalizers = plan(claim, CLAIM_FINALIZER, () => pods.some((pod) => usesClaim(pod, claim)));
     const isLosing = claim.metadata.deletionTimestamp !== undefined && finalizers !== undefined;
     // The cache may not show a pod yet that was given a node: its data would go while it starts.
     if (isLosing && (await this.#live.use(claim))) return undefined;
     await writeFinalizers(this.#client, RESOURCES.persistentVolumeClaims, claim, finalizers);
+    // After a write of the finalizers, the PVC's new version is reconciled next.
+    if (finalizers === undefined && this.#reportsUsage) await this.#writeUsage(claim, pods);
     return undefined;
+  }
+  /** The cached pods suffice, because the event of a pod that the cache lacks corrects the condition. */
+  async #writeUsage(claim: PersistentVolumeClaim, pods: readonly Pod[]): Promise<void> {
+    const status = planUsage(claim, pods, timeText(this.#clock.wallMs()));
+    if (status === undefined) return;
+    await this.#client
+      .resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, claim.metadata.namespace)
+      .unread.updateStatus({ ...claim, status })
+      .catch(ignoreNotFoundOrConflict);
   }
 }
 

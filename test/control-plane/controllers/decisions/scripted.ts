@@ -2,7 +2,7 @@ import type { ControllerContext, ControllerDefinition } from "../../../../src/co
 import type { ApiObject, Resource } from "../../../../src/kube/client/index.ts";
 import { Indexer } from "../../../../src/kube/client/indexer.ts";
 import type { Handlers } from "../../../../src/kube/client/informer.ts";
-import { StatusError } from "../../../../src/kube/meta/index.ts";
+import { LATEST_RELEASE, StatusError } from "../../../../src/kube/meta/index.ts";
 import { createNodeRandom } from "../../../../src/lib/host/node/index.ts";
 import { MovableClock } from "../../../kit/movable-clock.ts";
 import { words } from "./table.ts";
@@ -99,6 +99,7 @@ class Script {
     return {
       clock,
       random: createNodeRandom(),
+      release: LATEST_RELEASE,
       informers: { of: ({ kind }: Resource) => this.#cache(kind) },
       client: { resource: ({ kind }: Resource) => this.#client(kind) },
       events: { event: (_: unknown, type: string, reason: string) => type === "Warning" && this.#log.push(reason) },
