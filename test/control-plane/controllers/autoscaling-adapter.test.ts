@@ -214,7 +214,7 @@ const missing = [
     name: "no-object",
     metric: { type: "Object", object: { describedObject: service, metric: { name: "none" }, target: { type: "Value", value: "1" } } },
     reason: "FailedGetObjectMetric",
-    why: "unable to get metric none: unable to fetch metrics from custom metrics API: the server could not find the metric none for services on Service default/main",
+    why: "unable to get metric none on Service default/main: unable to fetch metrics from custom metrics API: the server could not find the metric none for services",
     first: "failed to get object metric value: ",
   },
   {
@@ -224,7 +224,7 @@ const missing = [
       object: { describedObject: service, metric: { name: "two" }, target: { type: "AverageValue", averageValue: "1" } },
     },
     reason: "FailedGetObjectMetric",
-    why: "unable to get metric two: unable to fetch metrics from custom metrics API: the custom metrics API server returned 2 results when we asked for exactly one on Service default/main",
+    why: "unable to get metric two on Service default/main: unable to fetch metrics from custom metrics API: the custom metrics API server returned 2 results when we asked for exactly one",
     first: "failed to get object metric value: failed to get two object metric: ",
   },
   {
@@ -238,7 +238,7 @@ const missing = [
       },
     },
     reason: "FailedGetObjectMetric",
-    why: 'unable to get metric none: unable to fetch metrics from custom metrics API: no matches for kind "Thing" in group "example.com" on Thing default/t',
+    why: 'unable to get metric none on Thing default/t: unable to fetch metrics from custom metrics API: no matches for kind "Thing" in group "example.com"',
     first: "failed to get object metric value: ",
   },
   {

@@ -100,6 +100,7 @@ test("a load that is shared brings as many replicas as carry it, and then no mor
     "AbleToScale=True",
     "ScalingActive=True",
     "ScalingLimited=False",
+    "ScaledToZero=False",
   ]);
   expect((await deployments().get("web")).spec.replicas).toBe(4);
 });
@@ -111,7 +112,7 @@ test("a second autoscaler of the same pods makes both say so", async () => {
   });
   const spec = { ...second.spec, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" } };
   await autoscalers().create({ ...second, spec } as typeof second);
-  const why = "AmbiguousSelector: pods by selector app=web are controlled by multiple HPAs: [default/web default/web2]";
+  const why = "AmbiguousSelector: pods by selector app=web are controlled by more than one HPA (e.g. [default/web default/web2])";
   await until("both say so", async () => (await said("web")).includes(why) && (await said("web2")).includes(why));
   await autoscalers().delete("web2");
   await until("one alone acts again", async () => (await conditionsOf("web")).some((c) => c.reason === "ValidMetricFound"));

@@ -6,6 +6,7 @@ import {
   plan,
   rescaled,
   scaleFailed,
+  statusBeforeZero,
   statusOf,
 } from "../../../src/control-plane/controllers/horizontalpodautoscaler/plan.ts";
 import {
@@ -17,6 +18,7 @@ import {
 } from "../../../src/control-plane/controllers/horizontalpodautoscaler/replicas.ts";
 import { type History, NO_HISTORY, type Observed } from "../../../src/control-plane/controllers/horizontalpodautoscaler/types.ts";
 import type { Draft, HorizontalPodAutoscaler, HorizontalPodAutoscalerBehavior, Pod } from "../../../src/kube/api/index.ts";
+import { LATEST_RELEASE, PREVIOUS_RELEASE } from "../../../src/kube/meta/index.ts";
 import { stored } from "../../kit/stored.ts";
 import { NOW, pod, time } from "./objects.ts";
 
@@ -236,7 +238,7 @@ const scaleOf = (n: number) => ({
   spec: { replicas: n },
   status: { replicas: n, selector: "app=web" },
 });
-const at = { nowMs: NOW, now: time(0) };
+const at = { nowMs: NOW, now: time(0), release: LATEST_RELEASE };
 function pass(hpa: HorizontalPodAutoscaler, n: number, measured: Measured | undefined) {
   return plan(hpa, { scale: scaleOf(n), measured, history: NO_HISTORY, ...at });
 }
@@ -256,6 +258,7 @@ describe("a pass", () => {
       "AbleToScale=True SucceededRescale",
       "ScalingActive=True ValidMetricFound",
       "ScalingLimited=False DesiredWithinRange",
+      "ScaledToZero=False NotScaledToZero",
     ]);
     expect(done.draft.events).toEqual([
       {
@@ -264,7 +267,7 @@ describe("a pass", () => {
         message: "New size: 4; reason: cpu resource utilization (percentage of request) above target",
       },
     ]);
-    expect(statusOf(hpaOf(), done, at.now)).toMatchObject({
+    expect(statusOf(hpaOf(), done, at)).toMatchObject({
       lastScaleTime: at.now,
       currentReplicas: 2,
       desiredReplicas: 4,
@@ -319,7 +322,7 @@ describe("a pass", () => {
     const planned = pass(hpaOf(), 2, { kind: "problem", problem: { kind: "ambiguous", selector: "app=web", autoscalers } });
     expect(planned.draft.events[0]).toMatchObject({
       reason: "AmbiguousSelector",
-      message: "pods by selector app=web are controlled by multiple HPAs: [ns/a ns/b]",
+      message: "pods by selector app=web are controlled by more than one HPA (e.g. [ns/a ns/b])",
     });
     expect(planned.rescale).toBeUndefined();
   });
@@ -327,7 +330,7 @@ describe("a pass", () => {
     const done = rescaled(hpaOf(), pass(hpaOf(), 12, undefined), "denied", at);
     expect(conditions(done)).toEqual(["AbleToScale=False FailedUpdateScale"]);
     expect(done.draft.events[0]?.message).toBe("New size: 10; reason: Current number of replicas above Spec.MaxReplicas; error: denied");
-    expect(statusOf(hpaOf(), done, at.now).lastScaleTime).toBeUndefined();
+    expect(statusOf(hpaOf(), done, at).lastScaleTime).toBeUndefined();
   });
   test("a target that is not there", () => {
     const draft = scaleFailed(hpaOf(), 'deployments.apps "web" not found', at.now);
@@ -337,6 +340,42 @@ describe("a pass", () => {
     const old = { type: "AbleToScale", status: "True" as const, reason: "SucceededGetScale", message: "", lastTransitionTime: time(500) };
     const hpa = hpaOf({}, { desiredReplicas: 2, conditions: [old] });
     expect(pass(hpa, 2, observed(facts([{ use: 500 }, { use: 500 }]))).draft.conditions[0]?.lastTransitionTime).toBe(time(500));
+  });
+});
+
+describe("scaling to and from zero", () => {
+  const queue = [{ type: "External", external: { metric: { name: "queue" }, target: { type: "AverageValue", averageValue: "10" } } }];
+  const instant = { scaleDown: { stabilizationWindowSeconds: 0 } };
+  const load = (value: number): Measured => ({
+    kind: "observed",
+    observed: [{ kind: "values", milli: [BigInt(value * 1_000)] }],
+    pods: [],
+  });
+  const byAutoscaler = { desiredReplicas: 0, conditions: [{ type: "ScaledToZero", status: "True" as const }] };
+  const zero = { metrics: queue, minReplicas: 0, behavior: instant };
+
+  test("the condition is written before the last pod goes, and stays afterwards", () => {
+    const planned = pass(hpaOf(zero), 1, load(0));
+    expect(planned.rescale).toEqual({ to: 0, reason: "All metrics below target" });
+    expect(statusBeforeZero(hpaOf(zero), planned, at.now)?.conditions?.at(-1)).toMatchObject({ type: "ScaledToZero", status: "True" });
+    expect(conditions(rescaled(hpaOf(zero), planned, undefined, at))).toContain("ScaledToZero=True ScaledToZero");
+    expect(statusBeforeZero(hpaOf(zero), pass(hpaOf(zero), 2, load(10)), at.now)).toBeUndefined();
+  });
+  test.each([
+    { name: "wakes for load", hpa: hpaOf(zero, byAutoscaler), value: 25, to: 3 },
+    { name: "stays without load", hpa: hpaOf(zero, byAutoscaler), value: 0, to: undefined },
+    { name: "stays if a user scaled it to zero", hpa: hpaOf(zero), value: 25, to: undefined },
+    { name: "wakes for a raised minimum", hpa: hpaOf({ ...zero, minReplicas: 2 }, byAutoscaler), value: 0, to: 2 },
+  ])("a target without pods $name", ({ hpa, value, to }) => {
+    expect(pass(hpa, 0, load(value)).rescale?.to).toBe(to);
+  });
+  test("the previous release wakes no target, and writes neither the condition nor the generation", () => {
+    const previous = { ...at, release: PREVIOUS_RELEASE, history: NO_HISTORY };
+    expect(plan(hpaOf(zero, byAutoscaler), { ...previous, scale: scaleOf(0), measured: load(25) }).rescale).toBeUndefined();
+    const done = rescaled(hpaOf(), pass(hpaOf(), 12, undefined), undefined, previous);
+    expect(conditions(done)).toEqual(["AbleToScale=True SucceededRescale"]);
+    expect(statusOf(hpaOf(), done, previous)).not.toHaveProperty("observedGeneration");
+    expect(statusOf({ ...hpaOf(), metadata: { ...hpaOf().metadata, generation: 7 } }, done, at).observedGeneration).toBe(7);
   });
 });
 

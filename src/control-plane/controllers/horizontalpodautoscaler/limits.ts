@@ -1,4 +1,4 @@
-/** Interval between two checks of an autoscaler; also the delay before the first. Kubernetes: --horizontal-pod-autoscaler-sync-period. */
+/** Interval between two checks of an autoscaler. Kubernetes: --horizontal-pod-autoscaler-sync-period. */
 export const SYNC_MS = 15_000;
 /** Scaling down uses the highest recommendation of this period. Kubernetes: --horizontal-pod-autoscaler-downscale-stabilization. */
 export const DOWNSCALE_STABILIZATION_SECONDS = 300;

@@ -130,7 +130,7 @@ function object({ object: of }: MetricSpec, observed: Observed, facts: MetricFac
     return refused(reason, outer, "invalid object metric source: neither a value target nor an average value target was set");
   if (observed.kind === "failed") {
     const where = `${describedObject.kind} ${facts.namespace}/${describedObject.name}`;
-    return refused(reason, outer, `unable to get metric ${metric.name}: ${observed.why} on ${where}`, inner);
+    return refused(reason, outer, `unable to get metric ${metric.name} on ${where}: ${observed.why}`, inner);
   }
   const found = shared(valuesOf(observed), target, isAverage, facts);
   if (found.kind === "failed") return refused(reason, outer, found.why, inner);

@@ -6,7 +6,9 @@ import type {
   Pod,
   Scale,
 } from "../../../kube/api/index.ts";
+import type { KubernetesRelease } from "../../../kube/meta/index.ts";
 import type { PlannedEvent } from "../framework/types.ts";
+import { conditionOf } from "../shared/pods.ts";
 import { type Proposal, propose, tolerancesOf } from "./metrics.ts";
 import { normalize, remembered } from "./normalize.ts";
 import type { History, Observed } from "./types.ts";
@@ -42,13 +44,43 @@ type First =
   | { readonly kind: "metrics" }
   | { readonly kind: "disabled" }
   | { readonly kind: "rescale"; readonly desired: number; readonly reason: string };
-export function first(hpa: HorizontalPodAutoscaler, current: number): First {
+export function first(hpa: HorizontalPodAutoscaler, current: number, release: KubernetesRelease): First {
   const min = firstScale(hpa);
-  if (current === 0) return { kind: "disabled" };
+  if (current === 0) return { kind: release.isOn("HPAScaleToZero") && mayScaleFromZero(hpa) ? "metrics" : "disabled" };
   if (current > hpa.spec.maxReplicas)
     return { kind: "rescale", desired: hpa.spec.maxReplicas, reason: "Current number of replicas above Spec.MaxReplicas" };
-  if (current < min) return { kind: "rescale", desired: min, reason: "Current number of replicas below Spec.MinReplicas" };
+  if (current < min) return { kind: "rescale", desired: min, reason: BELOW_MINIMUM };
   return { kind: "metrics" };
+}
+const BELOW_MINIMUM = "Current number of replicas below Spec.MinReplicas";
+
+const SCALED_TO_ZERO: Said = {
+  type: "ScaledToZero",
+  status: "True",
+  reason: "ScaledToZero",
+  message: "the HPA controller scaled the workload to zero",
+};
+const NOT_SCALED_TO_ZERO: Said = {
+  type: "ScaledToZero",
+  status: "False",
+  reason: "NotScaledToZero",
+  message: "the HPA controller did not scale the workload to zero",
+};
+/** Only these metrics have a value while the target has no pods. */
+const hasMetricWithoutPods = ({ spec }: HorizontalPodAutoscaler): boolean =>
+  (spec.metrics ?? []).some(({ type }) => type === "Object" || type === "External");
+/** A target that someone else scaled to zero is paused, and the autoscaler leaves it so. */
+const mayScaleFromZero = (hpa: HorizontalPodAutoscaler): boolean =>
+  conditionOf(hpa.status?.conditions, SCALED_TO_ZERO.type)?.status === "True" && (firstScale(hpa) > 0 || hasMetricWithoutPods(hpa));
+const scalesToZero = (hpa: HorizontalPodAutoscaler, { rescale }: Plan): boolean => rescale?.to === 0 && hasMetricWithoutPods(hpa);
+
+/**
+ * Returns the status to write before the target is scaled to zero, or undefined for any other plan. If the condition were only written
+ * afterwards, a conflict or a change of leader could lose it, and the target would count as paused for ever.
+ */
+export function statusBeforeZero(hpa: HorizontalPodAutoscaler, planned: Plan, now: string): HorizontalPodAutoscalerStatus | undefined {
+  if (!scalesToZero(hpa, planned)) return undefined;
+  return { ...hpa.status, conditions: say(planned.draft, now, SCALED_TO_ZERO).conditions };
 }
 
 /** Why the selector of a target does not identify its pods. */
@@ -71,6 +103,7 @@ interface PlanFacts {
   readonly history: History;
   readonly nowMs: number;
   readonly now: string;
+  readonly release: KubernetesRelease;
 }
 export interface Plan {
   readonly draft: Draft;
@@ -91,7 +124,7 @@ export function plan(hpa: HorizontalPodAutoscaler, facts: PlanFacts): Plan {
     message: "the HPA controller was able to get the target's current scale",
   });
   const plain: Plan = { draft, history, current, desired: current, metrics: null, rescale: undefined };
-  const step = first(hpa, current);
+  const step = first(hpa, current, facts.release);
   if (step.kind === "disabled") {
     const message = "scaling is disabled since the replica count of the target is zero";
     return { ...plain, draft: say(draft, facts.now, { type: "ScalingActive", status: "False", reason: "ScalingDisabled", message }) };
@@ -125,6 +158,11 @@ function byMetrics(hpa: HorizontalPodAutoscaler, facts: PlanFacts, plain: Plan):
     message: limited.message,
   });
   const done = { ...plain, draft, history, desired, metrics: asked.metrics };
+  // The minimum was raised while the target had no pods. The rules of a behavior apply it only to a scale-down.
+  if (desired < bounds.min && current === 0) {
+    const reason = asked.replicas > 0 ? `${asked.name} above target` : BELOW_MINIMUM;
+    return { ...done, desired: bounds.min, rescale: { to: bounds.min, reason } };
+  }
   if (desired === current) return done;
   // The reason is that of what the metrics ask for: a bound may turn it round.
   const reason = asked.replicas > current ? `${asked.name} above target` : asked.replicas < current ? "All metrics below target" : "";
@@ -141,8 +179,8 @@ function withProblem(draft: Draft, problem: SelectorProblem, now: string): Draft
     const why = `couldn't convert selector into a corresponding internal selector object: ${problem.why}`;
     return all(inactive("InvalidSelector", why), "InvalidSelector", why);
   }
-  const names = problem.autoscalers.map(({ name, namespace }) => `${namespace}/${name}`).join(" ");
-  const why = `pods by selector ${problem.selector} are controlled by multiple HPAs: [${names}]`;
+  const names = problem.autoscalers.slice(0, 2).map(({ name, namespace }) => `${namespace}/${name}`);
+  const why = `pods by selector ${problem.selector} are controlled by more than one HPA (e.g. [${names.join(" ")}])`;
   return all(inactive("AmbiguousSelector", why), "AmbiguousSelector", why);
 }
 
@@ -202,7 +240,7 @@ export function rescaled(
   hpa: HorizontalPodAutoscaler,
   done: Plan,
   why: string | undefined,
-  at: { readonly nowMs: number; readonly now: string },
+  at: Pick<PlanFacts, "nowMs" | "now" | "release">,
 ): Plan {
   if (done.rescale === undefined) return done;
   const { to, reason } = done.rescale;
@@ -213,7 +251,8 @@ export function rescaled(
     return { ...done, rescale: undefined, desired: hpa.status?.desiredReplicas ?? 0, draft: tell(draft, [event]) };
   }
   const message = `the HPA controller was able to update the target scale to ${to}`;
-  const draft = say(done.draft, at.now, { type: "AbleToScale", status: "True", reason: "SucceededRescale", message });
+  const able = say(done.draft, at.now, { type: "AbleToScale", status: "True", reason: "SucceededRescale", message });
+  const draft = at.release.isOn("HPAScaleToZero") ? say(able, at.now, scalesToZero(hpa, done) ? SCALED_TO_ZERO : NOT_SCALED_TO_ZERO) : able;
   return {
     ...done,
     draft: tell(draft, [{ type: "Normal", reason: "SuccessfulRescale", message: `New size: ${to}; reason: ${reason}` }]),
@@ -225,10 +264,11 @@ export function rescaled(
 export function statusOf(
   hpa: HorizontalPodAutoscaler,
   { draft, current, desired, metrics, rescale }: Plan,
-  now: string,
+  { now, release }: Pick<PlanFacts, "now" | "release">,
 ): HorizontalPodAutoscalerStatus {
   const lastScaleTime = rescale === undefined ? hpa.status?.lastScaleTime : now;
   return {
+    ...(release.isOn("HPAGeneration") && { observedGeneration: hpa.metadata.generation ?? 0 }),
     ...(lastScaleTime === undefined ? {} : { lastScaleTime }),
     currentReplicas: current,
     desiredReplicas: desired,

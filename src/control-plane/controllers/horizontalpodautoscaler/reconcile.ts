@@ -11,7 +11,7 @@ import type { ControllerContext, ControllerDefinition, RunningController, Watch 
 import { isJsonEqual } from "../shared/same.ts";
 import { Kinds } from "./kinds.ts";
 import { SCALE_WRITES_MAX, SYNC_MS } from "./limits.ts";
-import { type Draft, first, type Measured, type Plan, plan, rescaled, scaleFailed, statusOf } from "./plan.ts";
+import { type Draft, first, type Measured, type Plan, plan, rescaled, scaleFailed, statusBeforeZero, statusOf } from "./plan.ts";
 import { groupOf, observe } from "./samples.ts";
 import { type History, NO_HISTORY } from "./types.ts";
 
@@ -28,7 +28,7 @@ interface Target {
   readonly scale: Scale;
 }
 
-/** Scales targets according to their metrics at a fixed interval: neither changes nor failures make it check sooner. */
+/** Scales targets according to their metrics. A new or changed spec is handled immediately, and all else at a fixed interval. */
 class HorizontalPodAutoscaling implements RunningController {
   readonly watches: readonly Watch[];
   readonly #x: ControllerContext;
@@ -50,8 +50,9 @@ class HorizontalPodAutoscaling implements RunningController {
       {
         start: (enqueue) =>
           this.#autoscalers.addHandlers({
-            add: (hpa) => enqueue.after(keyOf(hpa), this.#syncMs),
-            update: (_, hpa) => enqueue.after(keyOf(hpa), this.#syncMs),
+            add: (hpa) => enqueue(keyOf(hpa)),
+            update: (old, hpa) =>
+              old.metadata.generation === hpa.metadata.generation ? enqueue.after(keyOf(hpa), this.#syncMs) : enqueue(keyOf(hpa)),
             delete: (hpa) => this.#forget(keyOf(hpa)),
           }),
       },
@@ -83,16 +84,19 @@ class HorizontalPodAutoscaling implements RunningController {
       await this.#write(hpa, { ...hpa.status, conditions: draft.conditions });
       return;
     }
+    const { release } = this.#x;
     const measured =
-      first(hpa, target.scale.spec?.replicas ?? 0).kind === "metrics" ? await this.#measure(key, hpa, target.scale) : undefined;
+      first(hpa, target.scale.spec?.replicas ?? 0, release).kind === "metrics" ? await this.#measure(key, hpa, target.scale) : undefined;
     const nowMs = this.#x.clock.wallMs();
     const now = timeText(nowMs);
     const history = this.#histories.get(key) ?? NO_HISTORY;
-    const planned = plan(hpa, { scale: target.scale, measured, history, nowMs, now });
+    const planned = plan(hpa, { scale: target.scale, measured, history, nowMs, now, release });
+    const beforeZero = statusBeforeZero(hpa, planned, now);
+    const latest = beforeZero === undefined ? hpa : await this.#write(hpa, beforeZero);
     const done = await this.#rescale(hpa, target, planned);
     if (this.#autoscalers.lister.get(key) !== undefined) this.#histories.set(key, done.history);
     this.#tell(hpa, done.draft);
-    await this.#write(hpa, statusOf(hpa, done, now));
+    await this.#write(latest, statusOf(hpa, done, { now, release }));
   }
   #tell(hpa: HorizontalPodAutoscaler, { events }: Draft): void {
     for (const { type, reason, message } of events) this.#x.events.event(hpa, type, reason, message);
@@ -139,7 +143,7 @@ class HorizontalPodAutoscaling implements RunningController {
     if (planned.rescale === undefined) return planned;
     const why = await this.#writeScale(hpa, resource, scale, planned.rescale.to);
     const nowMs = this.#x.clock.wallMs();
-    return rescaled(hpa, planned, why, { nowMs, now: timeText(nowMs) });
+    return rescaled(hpa, planned, why, { nowMs, now: timeText(nowMs), release: this.#x.release });
   }
   /** Undefined, or why it did not succeed. */
   async #writeScale(hpa: HorizontalPodAutoscaler, resource: Resource, scale: Scale, replicas: number): Promise<string | undefined> {
@@ -156,11 +160,11 @@ class HorizontalPodAutoscaling implements RunningController {
     }
   }
 
-  async #write(hpa: HorizontalPodAutoscaler, status: HorizontalPodAutoscalerStatus): Promise<void> {
-    if (isSame(hpa.status, status)) return;
+  async #write(hpa: HorizontalPodAutoscaler, status: HorizontalPodAutoscalerStatus): Promise<HorizontalPodAutoscaler> {
+    if (isSame(hpa.status, status)) return hpa;
     const of = this.#x.client.resource<HorizontalPodAutoscaler>(RESOURCES.horizontalPodAutoscalers, hpa.metadata.namespace);
     try {
-      await of.updateStatus({ ...hpa, status });
+      return await of.updateStatus({ ...hpa, status });
     } catch (error) {
       this.#x.events.event(hpa, "Warning", "FailedUpdateStatus", (error as Error).message);
       throw error;
