@@ -1,8 +1,8 @@
 import type { Json } from "../../kube/meta/index.ts";
-import { pushAll } from "../../lib/base/index.ts";
-import { durationMs, HEAD, notesOn, SchedulerConfigError, Section } from "./config-read.ts";
+import { durationMs, HEAD, SchedulerConfigError, Section } from "./config-read.ts";
 import type { PreemptionLimits } from "./cycle/index.ts";
 import { BIND_VOLUMES_MS, SEARCH_DEVICES_MS_MAX } from "./limits.ts";
+import { VOLUME_BINDING_KEYS } from "./plugin-args.ts";
 
 /** Arguments of plugins whose function is built into the scheduler, not into a scheduling cycle. */
 export interface BuiltinArgs {
@@ -31,9 +31,8 @@ const preemption: Reader = (args, path) => {
   return { preemption: { ...(percent === undefined ? {} : { percent }), ...(least === undefined ? {} : { least }) } };
 };
 
-const volumeBinding: Reader = (args, path, notes) => {
-  const section = new Section(args, path, [...HEAD, "bindTimeoutSeconds", "shape"]);
-  pushAll(notes, notesOn(section, { shape: "nodes are not scored by the size of their volumes (feature gate StorageCapacityScoring)" }));
+const volumeBinding: Reader = (args, path) => {
+  const section = new Section(args, path, VOLUME_BINDING_KEYS);
   const seconds = section.number("bindTimeoutSeconds", 0, SECONDS_MAX);
   return seconds === undefined ? {} : { bindVolumesMs: seconds * 1_000 };
 };

@@ -48,7 +48,12 @@ const PROCESS_KEYS: Readonly<Record<string, string>> = {
 const POINTS = ["filter", "preFilter", "score", "preScore", "postFilter", "multiPoint"] as const;
 /** Extension points that exist in kube-scheduler; our plugins do their work in one of the above. */
 const OTHER_POINTS = ["preEnqueue", "queueSort", "reserve", "permit", "preBind", "bind", "postBind"] as const;
-const OTHER_POINTS_WHY = Object.fromEntries(OTHER_POINTS.map((point) => [point, "the built-in plugins always run there, and no others"]));
+/** kube-scheduler runs these extension points only for PodGroups. */
+const POD_GROUP_POINTS = ["placementGenerate", "placementScore", "podGroupPostFilter"] as const;
+const OTHER_POINTS_WHY = Object.fromEntries([
+  ...OTHER_POINTS.map((point) => [point, "the built-in plugins always run there, and no others"] as const),
+  ...POD_GROUP_POINTS.map((point) => [point, "PodGroups are not served (feature gate GenericWorkload)"] as const),
+]);
 
 /** KubeSchedulerConfiguration v1 as YAML or JSON. `own`: plugins of the embedding program, by name. Throws SchedulerConfigError. */
 export function parseSchedulerConfig(text: string, file: string, own: readonly CyclePlugin[] = []): Profiles {
@@ -97,7 +102,7 @@ interface Common {
 function profileOf(section: Section, common: Common): Profile {
   const { percentage, own, notes } = common;
   const configured = configuredPlugins(section, common);
-  const plugins = section.section("plugins", [...POINTS, ...OTHER_POINTS]);
+  const plugins = section.section("plugins", [...POINTS, ...OTHER_POINTS, ...POD_GROUP_POINTS]);
   let list: readonly WeightedPlugin[] = DEFAULT_PLUGINS.map((w) => ({ ...w, plugin: configured.plugins.get(w.plugin.name) ?? w.plugin }));
   if (plugins !== undefined) pushAll(notes, notesOn(plugins, OTHER_POINTS_WHY));
   let preempts = true;
@@ -132,9 +137,9 @@ function configuredPlugins(section: Section, { ignored, notes }: Common): Config
     const args: Json = config.get("args") ?? {};
     const path = `${config.path}.args`;
     if (factory !== undefined) plugins.set(name, factory(args, path, ignored));
-    else if (read !== undefined) builtin = { ...builtin, ...read(args, path, notes) };
-    else {
-      const known = [...FACTORIES.keys(), ...BUILTIN_ARGS.keys()].join(", ");
+    if (read !== undefined) builtin = { ...builtin, ...read(args, path, notes) };
+    if (factory === undefined && read === undefined) {
+      const known = [...new Set([...FACTORIES.keys(), ...BUILTIN_ARGS.keys()])].join(", ");
       throw new SchedulerConfigError(`${config.path}.name: ${name} takes no arguments; ${known} do`);
     }
   }

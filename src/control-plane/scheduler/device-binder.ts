@@ -1,4 +1,11 @@
-import { type DeviceClass, type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../kube/api/index.ts";
+import {
+  type DeviceClass,
+  type DeviceTaintRule,
+  type Pod,
+  RESOURCES,
+  type ResourceClaim,
+  type ResourceSlice,
+} from "../../kube/api/index.ts";
 import { type InformerFactory, isConflict, isNotFound, type RestClient, timeText } from "../../kube/client/index.ts";
 import { CLAIM_IN_USE } from "../../kube/meta/index.ts";
 import type { Random } from "../../lib/base/index.ts";
@@ -8,6 +15,7 @@ import { DEFAULT_SCHEDULER } from "./config.ts";
 import type { PodInfo, Preparation, Release, Reservation } from "./cycle/index.ts";
 import type { DeviceMetrics, WaitResult } from "./device-metrics.ts";
 import {
+  applyTaintRules,
   DeviceFinder,
   type DeviceObjects,
   EXTENDED_CLAIM,
@@ -25,12 +33,15 @@ interface DeviceBinderOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: DeviceMetrics;
+  /** DeviceTaintRules are watched only if the cluster serves them. */
+  readonly hasTaintRules: boolean;
   /** How long a driver may take to prepare devices for this pod. */
   readonly bindingMs: (pod: PodInfo) => number;
   /** How long devices for this pod are searched on one node. Undefined: until a number of choices. */
   readonly searchMs: (pod: PodInfo) => number | undefined;
 }
-function deviceObjects(informers: InformerFactory): DeviceObjects {
+function deviceObjects({ informers, hasTaintRules }: DeviceBinderOptions): DeviceObjects {
+  const taintRules = hasTaintRules ? informers.of<DeviceTaintRule>(RESOURCES.deviceTaintRules) : undefined;
   const claims = informers.of<ResourceClaim>(RESOURCES.resourceClaims);
   const slices = informers.of<ResourceSlice>(RESOURCES.resourceSlices);
   const classes = informers.of<DeviceClass>(RESOURCES.deviceClasses).lister;
@@ -38,8 +49,11 @@ function deviceObjects(informers: InformerFactory): DeviceObjects {
     claim: (namespace, name) => claims.lister.get(`${namespace}/${name}`),
     claims: () => claims.lister.list(),
     claimsVersion: () => claims.revision,
-    slices: () => slices.lister.list(),
-    slicesVersion: () => slices.revision,
+    slices: () => {
+      const rules = taintRules?.lister.list() ?? [];
+      return rules.length === 0 ? slices.lister.list() : slices.lister.list().map((slice) => applyTaintRules(slice, rules));
+    },
+    slicesVersion: () => `${slices.revision} ${taintRules?.revision}`,
     classes: () => classes.list(),
     classOf: (name) => classes.get(name),
   };
@@ -59,12 +73,14 @@ class WaitError extends Error {
 export class DeviceBinder {
   readonly finder: DeviceFinder;
   readonly metrics: DeviceMetrics;
+  readonly hasTaintRules: boolean;
   readonly #o: DeviceBinderOptions;
   constructor(options: DeviceBinderOptions) {
     this.#o = options;
     this.metrics = options.metrics;
+    this.hasTaintRules = options.hasTaintRules;
     this.finder = new DeviceFinder({
-      objects: deviceObjects(options.informers),
+      objects: deviceObjects(options),
       shareId: () => uuidFrom(options.random),
       nowMs: () => options.clock.wallMs(),
       monotonicMs: () => options.clock.monotonicMs(),

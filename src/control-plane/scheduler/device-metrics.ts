@@ -30,7 +30,7 @@ export class DeviceMetrics {
 
   /** A claim for extended resources was created, or could not be. */
   created(status: "success" | "failure"): void {
-    this.#created.add({ status });
+    this.#created.add({ status, admin_access: "false", owner_api_group: "", owner_api_kind: "Pod" });
   }
   /** The wait for the binding conditions of these claims' devices has ended. */
   waited(profile: string, claims: readonly ResourceClaim[], status: WaitResult, ms: number): void {
@@ -44,7 +44,11 @@ export class DeviceMetrics {
 
   families(): readonly Family[] {
     return [
-      counters("scheduler_resourceclaim_creates_total", "Claims that the scheduler made for extended resources.", this.#created.samples),
+      counters(
+        "dynamic_resource_allocation_resourceclaim_creates_total",
+        "Claims that the scheduler made for extended resources.",
+        this.#created.samples,
+      ),
       counters(
         "scheduler_dra_bindingconditions_allocations_total",
         "Allocations of devices with binding conditions, by how the wait for them ended.",

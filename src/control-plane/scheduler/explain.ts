@@ -60,7 +60,8 @@ export async function explainPod(options: ExplainOptions): Promise<PodExplanatio
   const informers = new InformerFactory({ client, clock, random, log });
   const bindingMs = (): number => profile.bindDevicesMs ?? BIND_DEVICES_MS;
   const searchMs = (): number | undefined => profile.searchDevicesMs;
-  const { finder: devices } = new DeviceBinder({ client, informers, clock, random, bindingMs, searchMs, metrics: new DeviceMetrics() });
+  const hasTaintRules = await servesTaintRules(client, signal);
+  const devices = new DeviceBinder({ client, informers, clock, random, bindingMs, searchMs, hasTaintRules, metrics: new DeviceMetrics() });
   const tracker = new Tracker({ informers, devices, volumes: new VolumeBinder(informers) }, () => false, {
     pending: () => {},
     gone: () => {},
@@ -88,6 +89,14 @@ async function hasNode(client: RestClient, name: string, signal: AbortSignal | u
     .resource<ApiObject>(RESOURCES.nodes)
     .list({ fieldSelector: `metadata.name=${name}`, ...(signal && { signal }) });
   return items.length > 0;
+}
+
+/** The caller does not know which release the cluster serves, so discovery decides. */
+async function servesTaintRules(client: RestClient, signal: AbortSignal | undefined): Promise<boolean> {
+  const { group, version, resource } = RESOURCES.deviceTaintRules;
+  const path = `/apis/${group}/${version}`;
+  const { resources } = await client.json<{ readonly resources: readonly { readonly name: string }[] }>({ method: "GET", path, signal });
+  return resources.some(({ name }) => name === resource);
 }
 
 const rejectOnAbort = (signal: AbortSignal | undefined): Promise<never> =>

@@ -9,7 +9,9 @@ import {
   nodeResourcesFit,
   podTopologySpread,
   type ResourceWeight,
+  type ScoreShape,
   type ScoringStrategy,
+  volumeBinding,
 } from "./cycle/index.ts";
 
 /** Makes a plugin from the arguments of a profile's pluginConfig. `ignored`: resources that extenders account for. */
@@ -28,14 +30,20 @@ function strategyOf(section: Section | undefined): ScoringStrategy {
   const resources = weights(section, "resources", DEFAULT_STRATEGY.resources);
   if (!STRATEGIES.includes(type)) throw new SchedulerConfigError(`${section.path}.type: write one of ${STRATEGIES.join(", ")}`);
   if (type !== "RequestedToCapacityRatio") return { type, resources };
-  const points = section.section("requestedToCapacityRatio", ["shape"])?.sections("shape", ["utilization", "score"]) ?? [];
-  const shape = points.map((p) => ({ utilization: p.number("utilization", 0, 100) ?? 0, score: p.number("score", 0, 10) ?? 0 }));
-  const isAscending = shape.every((p, i) => i === 0 || p.utilization > (shape[i - 1]?.utilization ?? 0));
-  if (shape.length === 0 || !isAscending)
+  const shape = readShape(section.section("requestedToCapacityRatio", ["shape"]));
+  if (shape === undefined)
     throw new SchedulerConfigError(`${section.path}.requestedToCapacityRatio.shape: write points with ascending utilization`);
   return { type, resources, shape };
 }
+/** Returns undefined if the section has no points. */
+function readShape(section: Section | undefined): ScoreShape | undefined {
+  const points = section?.sections("shape", ["utilization", "score"]) ?? [];
+  const shape = points.map((p) => ({ utilization: p.number("utilization", 0, 100) ?? 0, score: p.number("score", 0, 10) ?? 0 }));
+  if (shape.every((p, i) => i === 0 || p.utilization > (shape[i - 1]?.utilization ?? 0))) return shape.length === 0 ? undefined : shape;
+  throw new SchedulerConfigError(`${section?.path}.shape: write points with ascending utilization`);
+}
 
+export const VOLUME_BINDING_KEYS = [...HEAD, "bindTimeoutSeconds", "shape"];
 export const FIT = "NodeResourcesFit";
 export const fitPlugin: PluginFactory = (args, path, ignored) => {
   const section = new Section(args, path, [...HEAD, "scoringStrategy", "ignoredResources", "ignoredResourceGroups"]);
@@ -63,6 +71,7 @@ function spread(args: Json, path: string): CyclePlugin {
 export const FACTORIES: ReadonlyMap<string, PluginFactory> = new Map<string, PluginFactory>([
   [FIT, fitPlugin],
   ["PodTopologySpread", spread],
+  ["VolumeBinding", (args, path) => volumeBinding(readShape(new Section(args, path, VOLUME_BINDING_KEYS)))],
   [
     "NodeResourcesBalancedAllocation",
     (args, path) => balancedAllocation(weights(new Section(args, path, [...HEAD, "resources"]), "resources", DEFAULT_STRATEGY.resources)),

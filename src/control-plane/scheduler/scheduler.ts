@@ -91,7 +91,7 @@ export class Scheduler {
       isHeld: (uid) => this.#preemptions.isUnderWay(uid),
       wake: () => this.#wake(),
     });
-    const parts = { informers: options.informers, devices: options.devices.finder, volumes: options.volumes };
+    const parts = { informers: options.informers, devices: options.devices, volumes: options.volumes };
     this.#tracker = new Tracker(parts, (pod) => options.profiles.of(pod.spec.schedulerName) !== undefined, {
       pending: (pod, changed) => this.#queue.set(pod, changed),
       gone: (uid) => {
@@ -284,9 +284,10 @@ export class Scheduler {
     const act = (result: Preemption): Told => {
       if (result.kind === "preempts") {
         this.#preempt(pod, result.node, result.victims);
-        return { message: fitErrorText(diagnosis), nominated: result.node };
+        const placement = `found a potential placement for pod on node ${result.node}, preempting ${result.victims.length} victims`;
+        return { message: fitErrorText(diagnosis, `preemption: ${placement}`), nominated: result.node };
       }
-      const message = fitErrorText(diagnosis, `${freed}, preemption: ${result.message}`);
+      const message = fitErrorText(diagnosis, `${freed === undefined ? "" : `${freed}, `}preemption: ${result.message}`);
       return result.forget ? { message, nominated: "" } : { message };
     };
     const asked = this.#extenders.filter((e) => (e.settings.preemptVerb ?? "") !== "" && e.isInterested(pod));
@@ -306,11 +307,10 @@ export class Scheduler {
     );
   }
   /** Gives back the devices of a claim that keeps the pod from all nodes; the claim's change lets the pod try again. */
-  #freeDevices(pod: PodInfo, { stages }: Filters): string {
+  #freeDevices(pod: PodInfo, { stages }: Filters): string | undefined {
     const stage = stages.map((one) => one.stage).find((one) => one.release !== undefined);
-    if (stage === undefined) return "no new claims to deallocate";
-    const release = stage.release?.();
-    if (release === undefined) return "still not schedulable";
+    const release = stage?.release?.();
+    if (release === undefined) return undefined;
     this.#written(this.#o.devices.giveBack(release)).catch((error: Error) => this.#say("cannot free the devices of a claim", pod, error));
     return release.kind === "delete" ? "deletion of ResourceClaim completed" : "deallocation of ResourceClaim completed";
   }
@@ -369,7 +369,7 @@ const DEVICES = "DynamicResources";
 function inVain({ nodes }: Diagnosis): string {
   const others = { plugin: "", canPreempt: false, reasons: ["Preemption is not helpful for scheduling"] };
   const unhelpful = fitErrorText({ nodes, everywhere: undefined, rejections: rejectionsByName(new Map()), others });
-  return `no new claims to deallocate, preemption: ${unhelpful}`;
+  return `preemption: ${unhelpful}`;
 }
 /** Says which plugin of kube-scheduler would have failed, as its conditions do. */
 async function named<T>(point: "PreBind" | "Bind", plugin: string, work: Promise<T>): Promise<T> {

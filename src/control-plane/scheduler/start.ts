@@ -1,5 +1,5 @@
 import { type ElectionOptions, InformerFactory, LeaseElection, type RestClient, SeriesEventRecorder } from "../../kube/client/index.ts";
-import type { KubernetesRelease } from "../../kube/meta/index.ts";
+import { type KubernetesRelease, LATEST_RELEASE } from "../../kube/meta/index.ts";
 import type { Family, Random } from "../../lib/base/index.ts";
 import type { Clock, Log } from "../../lib/host/index.ts";
 import { DEFAULT_PROFILES, DEFAULT_SCHEDULER, type Profiles } from "./config.ts";
@@ -33,7 +33,7 @@ export interface RunningScheduler {
 
 /** Starts as a standby and schedules while it holds the Lease kube-system/kube-scheduler. */
 export function startScheduler(options: SchedulerStart): RunningScheduler {
-  const { client, clock, random, log, identity, profiles = DEFAULT_PROFILES } = options;
+  const { client, clock, random, log, identity, profiles = DEFAULT_PROFILES, release = LATEST_RELEASE } = options;
   const informers = new InformerFactory({ client, clock, random: random.fork("informers"), log });
   const recorder = new SeriesEventRecorder({
     // Without the lease's fence: events stay true when another scheduler leads, and are still written then.
@@ -52,6 +52,7 @@ export function startScheduler(options: SchedulerStart): RunningScheduler {
     random,
     log,
     profiles,
+    release,
     informers,
     recorder,
     metrics: new SchedulerMetrics(),

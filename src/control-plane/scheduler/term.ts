@@ -1,4 +1,5 @@
 import type { Fence, GroupEventRecorder, InformerFactory, RestClient } from "../../kube/client/index.ts";
+import type { KubernetesRelease } from "../../kube/meta/index.ts";
 import type { Random } from "../../lib/base/index.ts";
 import type { Clock, Log } from "../../lib/host/index.ts";
 import { SchedulerApi } from "./api.ts";
@@ -17,6 +18,7 @@ interface LastingParts {
   readonly random: Random;
   readonly log: Log;
   readonly profiles: Profiles;
+  readonly release: KubernetesRelease;
   readonly informers: InformerFactory;
   readonly recorder: GroupEventRecorder;
   readonly metrics: SchedulerMetrics;
@@ -45,6 +47,7 @@ export function prepareTerm(parts: LastingParts): Term {
     clock,
     random: random.fork("devices"),
     metrics: parts.deviceMetrics,
+    hasTaintRules: parts.release.isOn("DRADeviceTaintRules"),
     bindingMs: (pod) => profiles.of(pod.spec.schedulerName)?.bindDevicesMs ?? BIND_DEVICES_MS,
     searchMs: (pod) => profiles.of(pod.spec.schedulerName)?.searchDevicesMs,
   });

@@ -1,15 +1,15 @@
-import { type DeviceClass, type PodStatus, RESOURCES, type ResourceClaim } from "../../kube/api/index.ts";
+import { type DeviceClass, type DeviceTaintRule, type PodStatus, RESOURCES, type ResourceClaim } from "../../kube/api/index.ts";
 import type { ApiObject, Handlers, InformerFactory, Resource } from "../../kube/client/index.ts";
 import { equalJson, type Json, type KubeObject } from "../../kube/meta/index.ts";
 import { Cluster, isOver, type PodInfo, podInfo } from "./cycle/index.ts";
-import type { DeviceFinder } from "./devices/index.ts";
+import type { DeviceBinder } from "./device-binder.ts";
 import { aspectsOf, type ClusterEvent, type StorageKind } from "./hints/index.ts";
 import { asKube, clusterObjects, STORAGE } from "./objects.ts";
 import type { VolumeBinder } from "./volume-binder.ts";
 
 interface TrackerParts {
   readonly informers: InformerFactory;
-  readonly devices: DeviceFinder;
+  readonly devices: Pick<DeviceBinder, "finder" | "hasTaintRules">;
   readonly volumes: VolumeBinder;
 }
 /** Receives pods without a node, and changes that may make them schedulable. */
@@ -26,6 +26,7 @@ interface Watching {
 export class Tracker {
   readonly cluster: Cluster;
   readonly #informers: InformerFactory;
+  readonly #hasTaintRules: boolean;
   readonly #removals: (() => void)[] = [];
   readonly #watching: Watching;
   /** Node by uid of pods that are counted on one. */
@@ -33,7 +34,8 @@ export class Tracker {
   readonly #isOurs: (pod: PodInfo) => boolean;
 
   constructor({ informers, devices, volumes }: TrackerParts, isOurs: (pod: PodInfo) => boolean, watching: Watching) {
-    this.cluster = new Cluster(clusterObjects(informers, { devices, volumes }));
+    this.cluster = new Cluster(clusterObjects(informers, { devices: devices.finder, volumes }));
+    this.#hasTaintRules = devices.hasTaintRules;
     this.#watching = watching;
     this.#isOurs = isOurs;
     this.#informers = informers;
@@ -71,6 +73,12 @@ export class Tracker {
       update: (old, deviceClass) => watching.event({ kind: "deviceClass", deviceClass, old }),
     });
     this.#follow(RESOURCES.resourceSlices, { add: changed("resourceSlice"), update: changed("resourceSlice") });
+    // A rule that changes or goes may take its taint from a device, which is like a change of its slice.
+    if (this.#hasTaintRules)
+      this.#follow<DeviceTaintRule>(RESOURCES.deviceTaintRules, {
+        update: (old, rule) => old.metadata.generation !== rule.metadata.generation && watching.event({ kind: "resourceSlice" }),
+        delete: changed("resourceSlice"),
+      });
     this.#follow(RESOURCES.namespaces, { add: changed("namespace"), update: changed("namespace") });
   }
   stop(): void {

@@ -1,37 +1,31 @@
-import { type Amounts, amountsJson, amountsOf, encodeJson, isObject, type JsonObject, type KubeObject, maxAmounts } from "../meta/index.ts";
+import { type Amounts, isObject, type Json, type JsonObject, type KubeObject, maxAmounts, podAmounts } from "../meta/index.ts";
 import { listOf, specOf, statusOf } from "./objects.ts";
 
-const amounts = (holder: unknown, which: string): Amounts =>
-  amountsOf(isObject(holder as never) ? (holder as JsonObject)[which] : undefined);
+const fieldOf = (holder: Json | undefined, name: string): Json | undefined => (isObject(holder) ? holder[name] : undefined);
 /** The node rejected the resize for good. */
 function isInfeasible(status: JsonObject): boolean {
   return listOf(status, "conditions").find(({ type }) => type === "PodResizePending")?.["reason"] === "Infeasible";
 }
 
 /**
- * A pod's spec with what each container takes while it is resized: the most of what is asked for and what its node still gives it. Source:
- * determineEffectiveRequests, determineEffectiveLimits.
+ * Returns a pod's requests or limits. During a resize, the largest of three sums counts: that of the spec, that which the kubelet has
+ * allocated, and that which it has applied. So moving an amount from one container to another takes no quota.
  */
-export function specWhileResized(pod: KubeObject): JsonObject {
+export function amountsWhileResized(pod: KubeObject, which: "requests" | "limits"): Amounts {
   const spec = specOf(pod);
   const status = statusOf(pod);
-  const said = [...listOf(status, "containerStatuses"), ...listOf(status, "initContainerStatuses")];
-  const given = new Map(said.filter(({ resources }) => isObject(resources)).map((s) => [s["name"], s]));
-  if (given.size === 0) return spec;
+  const statuses = new Map([...listOf(status, "containerStatuses"), ...listOf(status, "initContainerStatuses")].map((s) => [s["name"], s]));
   const infeasible = isInfeasible(status);
-  const taking = (container: JsonObject): JsonObject => {
-    const now = given.get(container["name"]);
-    if (now === undefined || encodeJson(now["resources"]) === encodeJson(container["resources"])) return container;
-    const most = (which: string): Amounts => {
-      const actual = amounts(now["resources"], which);
-      return infeasible ? actual : maxAmounts(amounts(container["resources"], which), actual);
-    };
-    const requests = maxAmounts(most("requests"), amountsOf(now["allocatedResources"]));
-    return { ...container, resources: { requests: amountsJson(requests), limits: amountsJson(most("limits")) } };
+  if (statuses.size === 0 && !infeasible) return podAmounts(spec, which);
+  type Source = (container: JsonObject) => Json | undefined;
+  const desired: Source = (container) => (infeasible ? undefined : fieldOf(container["resources"], which));
+  const allocated: Source = (container) =>
+    (which === "requests" ? statuses.get(container["name"])?.["allocatedResources"] : undefined) ?? desired(container);
+  const applied: Source = (container) => fieldOf(statuses.get(container["name"])?.["resources"], which) ?? allocated(container);
+  const sum = (source: Source): Amounts => {
+    const replaced = (list: string) =>
+      listOf(spec, list).map((container) => ({ ...container, resources: { [which]: source(container) ?? {} } }));
+    return podAmounts({ ...spec, containers: replaced("containers"), initContainers: replaced("initContainers") }, which);
   };
-  return {
-    ...spec,
-    containers: listOf(spec, "containers").map(taking),
-    initContainers: listOf(spec, "initContainers").map(taking),
-  };
+  return maxAmounts(maxAmounts(sum(desired), sum(allocated)), sum(applied));
 }

@@ -6,12 +6,11 @@ import {
   isObject,
   type JsonObject,
   type KubeObject,
-  podAmounts,
   quantityOf,
   ZERO_QUANTITY,
 } from "../meta/index.ts";
 import { isPods, listOf, type Resource, specOf, statusOf } from "./objects.ts";
-import { specWhileResized } from "./resized.ts";
+import { amountsWhileResized } from "./resized.ts";
 
 const ONE = quantityOf(1n);
 const PLAIN = new Set(["configmaps", "secrets", "replicationcontrollers", "resourcequotas"]);
@@ -42,13 +41,12 @@ function podUsage(pod: KubeObject, nowMs: number): Amounts {
   const status = pod["status"] as JsonObject | undefined;
   if (status?.["phase"] === "Succeeded" || status?.["phase"] === "Failed") return new Map();
   if (nowMs > (hangsFromMs(pod) ?? nowMs)) return new Map();
-  const spec = specWhileResized(pod);
   const used = new Map([["pods", ONE]]);
-  for (const [name, q] of podAmounts(spec, "requests")) {
+  for (const [name, q] of amountsWhileResized(pod, "requests")) {
     if (["cpu", "memory", "ephemeral-storage"].includes(name) || name.startsWith("hugepages-")) used.set(name, q);
     used.set(`requests.${name}`, q);
   }
-  for (const [name, q] of podAmounts(spec, "limits")) used.set(`limits.${name}`, q);
+  for (const [name, q] of amountsWhileResized(pod, "limits")) used.set(`limits.${name}`, q);
   return used;
 }
 function serviceUsage(service: KubeObject): Amounts {

@@ -108,7 +108,7 @@ describe("a scheduler's configuration", () => {
     ["parallelism: 4", "s.yaml.parallelism has no effect here"],
     ["leaderElection: {leaderElect: true}", "s.yaml.leaderElection has no effect here"],
     ["profiles: [{plugins: {queueSort: {enabled: [{name: Coscheduling}]}}}]", "s.yaml.profiles[0].plugins.queueSort has no effect here"],
-    ["profiles: [{pluginConfig: [{name: VolumeBinding, args: {shape: []}}]}]", "args.shape has no effect here"],
+    ["profiles: [{plugins: {podGroupPostFilter: {}}}]", "s.yaml.profiles[0].plugins.podGroupPostFilter has no effect here"],
     ["profiles: [{pluginConfig: [{name: DynamicResources, args: {filterTimeout: 1m30s}}]}]", "the search on a node ends after 5s"],
     ["profiles: [{pluginConfig: [{name: DynamicResources, args: {filterTimeout: 0s}}]}]", "the search on a node ends after 5s"],
   ])("%s: it is said that it has no effect, or less", (text, note) => {

@@ -18,6 +18,7 @@ export {
   podTopologySpread,
   type ResourceWeight,
   type ScoringStrategy,
+  volumeBinding,
 } from "./plugins/index.ts";
 export { type BindingProgress, checkBinding, type ShownVolumes } from "./plugins/volume-progress.ts";
 export {
@@ -32,6 +33,7 @@ export {
   termSelects,
 } from "./pod-info.ts";
 export { decidePreemption, type Preemption, type PreemptionLimits, preempt, preemptionCandidates } from "./preemption.ts";
+export type { ScoreShape } from "./score-shape.ts";
 export { choose, scoresOf } from "./scores.ts";
 export { nodesAt, passes, slotsOf } from "./search.ts";
 export type { BudgetShape, Labels } from "./shapes.ts";

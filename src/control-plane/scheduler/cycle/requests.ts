@@ -1,6 +1,6 @@
-import { type Amounts, addAmounts, amountsOf, copyAmounts, milliOf, noAmounts, raiseAmounts, wholeOf } from "./amounts.ts";
+import { type Amounts, addAmounts, amountsOf, milliOf, noAmounts, raiseAmounts, wholeOf } from "./amounts.ts";
 import { DEFAULT_MEMORY_REQUEST, DEFAULT_MILLI_CPU_REQUEST, SHARED_REQUESTS_MAX } from "./limits.ts";
-import type { ContainerShape, ContainerStatusShape, PodSpecShape, PodStatusShape, ResourceList } from "./shapes.ts";
+import type { ContainerShape, PodSpecShape, PodStatusShape, ResourceList } from "./shapes.ts";
 
 /** The resources that a pod uses on a node, and the amounts for scoring, where empty requests get a default. */
 export interface Requests {
@@ -11,8 +11,8 @@ export interface Requests {
 
 /**
  * Regular containers run together, so their requests add up. Init containers run one after another, so the largest counts, plus the
- * sidecars (init containers that always restart) started before it. During an in-place resize, the largest of the old, present and new
- * amounts counts.
+ * sidecars (init containers that always restart) started before it. During an in-place resize, the largest of three sums counts: the
+ * requests in the spec, those that the kubelet has allocated, and those that it has applied.
  */
 export function requestsOf(spec: PodSpecShape, status: PodStatusShape): Requests {
   const usual = usualRequests(spec, status);
@@ -33,9 +33,9 @@ function sharedRequests({ milliCpu, memory, ephemeralStorage }: Amounts, nonZero
   return requests;
 }
 /** Fast path for pods without init containers, overhead or pod-level resources. */
-function usualRequests(spec: PodSpecShape, { containerStatuses }: PodStatusShape): Requests | undefined {
+function usualRequests(spec: PodSpecShape, { containerStatuses, resources: applied }: PodStatusShape): Requests | undefined {
   if ((spec.initContainers ?? NO_CONTAINERS).length > 0 || spec.resources !== undefined || spec.overhead !== undefined) return undefined;
-  if (containerStatuses?.some((s) => s.resources !== undefined)) return undefined;
+  if (applied !== undefined || containerStatuses?.some((s) => (s.resources ?? s.allocatedResources) !== undefined)) return undefined;
   const sum = { milliCpu: 0, memory: 0, ephemeralStorage: 0, others: NO_OTHERS };
   let [nonZeroMilliCpu, nonZeroMemory] = [0, 0];
   for (const { resources } of spec.containers ?? NO_CONTAINERS) {
@@ -57,8 +57,29 @@ const NOTHING: ResourceList = {};
 const NO_OTHERS = new Map<string, number>();
 
 function summed(spec: PodSpecShape, status: PodStatusShape, nonZero: boolean): Amounts {
-  const resizing = resizesOf(status);
-  const of = (c: ContainerShape): Amounts => container(c, resizing, nonZero);
+  // The spec of a resize that the kubelet has rejected for good will never apply.
+  const isInfeasible = (status.conditions ?? []).some((c) => c.type === "PodResizePending" && c.reason === "Infeasible");
+  const desired = (c: ContainerShape): ResourceList | undefined => (isInfeasible ? undefined : c.resources?.requests);
+  const sum = (requests: typeof desired): Amounts => sumContainers(spec, (c) => containerAmounts(requests(c), nonZero));
+  const total = sum(desired);
+  const statuses = new Map([...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])].map((s) => [s.name, s]));
+  if (status.allocatedResources !== undefined && status.resources?.requests !== undefined) {
+    raiseAmounts(total, amountsOf(status.allocatedResources));
+    raiseAmounts(total, amountsOf(status.resources.requests));
+  } else if (statuses.size > 0) {
+    const allocated: typeof desired = (c) => statuses.get(c.name)?.allocatedResources ?? desired(c);
+    raiseAmounts(total, sum(allocated));
+    raiseAmounts(
+      total,
+      sum((c) => statuses.get(c.name)?.resources?.requests ?? allocated(c)),
+    );
+  }
+  replaceByPodLevel(total, spec, status, isInfeasible);
+  addAmounts(total, amountsOf(spec.overhead));
+  return total;
+}
+
+function sumContainers(spec: PodSpecShape, of: (container: ContainerShape) => Amounts): Amounts {
   const total = noAmounts();
   for (const c of spec.containers ?? []) addAmounts(total, of(c));
   const sidecars = noAmounts();
@@ -75,45 +96,25 @@ function summed(spec: PodSpecShape, status: PodStatusShape, nonZero: boolean): A
     }
   }
   raiseAmounts(total, init);
-  replaceByPodLevel(total, spec);
-  addAmounts(total, amountsOf(spec.overhead));
   return total;
 }
 
-interface Resizes {
-  readonly statuses: ReadonlyMap<string, ContainerStatusShape>;
-  readonly isInfeasible: boolean;
-}
-function resizesOf(status: PodStatusShape): Resizes {
-  const all = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
-  return {
-    statuses: new Map(all.filter((s) => s.resources !== undefined).map((s) => [s.name, s])),
-    isInfeasible: (status.conditions ?? []).some((c) => c.type === "PodResizePending" && c.reason === "Infeasible"),
-  };
-}
-
-function container(c: ContainerShape, { statuses, isInfeasible }: Resizes, nonZero: boolean): Amounts {
-  const status = statuses.size === 0 ? undefined : statuses.get(c.name);
-  const asked = amountsOf(c.resources?.requests);
-  const amounts = status !== undefined && isInfeasible ? noAmounts() : asked;
-  if (status) {
-    raiseAmounts(amounts, amountsOf(status.resources?.requests));
-    raiseAmounts(amounts, amountsOf(status.allocatedResources));
-  }
-  if (!nonZero) return amounts;
-  const named = c.resources?.requests ?? {};
-  const counted = copyAmounts(amounts);
-  if (named["cpu"] === undefined) counted.milliCpu = DEFAULT_MILLI_CPU_REQUEST;
-  if (named["memory"] === undefined) counted.memory = DEFAULT_MEMORY_REQUEST;
-  return counted;
+function containerAmounts(requests: ResourceList | undefined, nonZero: boolean): Amounts {
+  const amounts = amountsOf(requests);
+  if (nonZero && requests?.["cpu"] === undefined) amounts.milliCpu = DEFAULT_MILLI_CPU_REQUEST;
+  if (nonZero && requests?.["memory"] === undefined) amounts.memory = DEFAULT_MEMORY_REQUEST;
+  return amounts;
 }
 
 /** Requests for the whole pod replace those of its containers. */
-function replaceByPodLevel(total: Amounts, spec: PodSpecShape): void {
-  const named = spec.resources?.requests;
-  if (named === undefined) return;
-  const own = amountsOf(named);
-  if (named["cpu"] !== undefined) total.milliCpu = own.milliCpu;
-  if (named["memory"] !== undefined) total.memory = own.memory;
+function replaceByPodLevel(total: Amounts, spec: PodSpecShape, status: PodStatusShape, isInfeasible: boolean): void {
+  const desired = spec.resources?.requests;
+  if (desired === undefined) return;
+  const lists =
+    status.resources === undefined ? [desired] : [isInfeasible ? undefined : desired, status.resources.requests, status.allocatedResources];
+  const own = noAmounts();
+  for (const list of lists) raiseAmounts(own, amountsOf(list));
+  if (lists.some((list) => list?.["cpu"] !== undefined)) total.milliCpu = own.milliCpu;
+  if (lists.some((list) => list?.["memory"] !== undefined)) total.memory = own.memory;
   for (const [name, value] of own.others) if (name.startsWith("hugepages-")) total.others.set(name, value);
 }

@@ -54,6 +54,8 @@ export interface PodStatusShape extends Wide<PodStatus, "nominatedNodeName" | "s
   readonly conditions?: readonly Pick<PodCondition, "type" | "status" | "reason" | "message">[];
   readonly containerStatuses?: readonly ContainerStatusShape[];
   readonly initContainerStatuses?: readonly ContainerStatusShape[];
+  readonly allocatedResources?: ResourceList;
+  readonly resources?: { readonly requests?: ResourceList };
   readonly resourceClaimStatuses?: readonly object[];
 }
 export interface BudgetShape {

@@ -123,7 +123,8 @@ class Search {
     const all = this.#pools.flatMap(({ id, state, devices }) => {
       const why = `asks for all devices, but resource pool ${id} is currently ${state === "invalid" ? "invalid" : "being updated"}`;
       if (state !== "ready") throw new AllocationProblem(`claim ${nameOf(claim)}, request ${name}: ${why}`);
-      return devices.filter((offered) => this.#hasFor(claim, way, offered));
+      // A device whose capacity others have used up stays in the list, so that the request fails instead of getting fewer than all.
+      return devices.filter((offered) => this.#consumption(claim, way, offered) !== undefined);
     });
     return { ...way, count: all.length, all };
   }
@@ -207,21 +208,22 @@ class Search {
     );
   }
 
-  #hasFor(claim: ResourceClaim, way: Way, offered: Offered): boolean {
-    const consumed = this.#consumption(claim, way, offered);
-    return consumed !== undefined && this.#ledger.hasRoom(offered, consumed);
-  }
   #consumption(claim: ResourceClaim, way: Way, offered: Offered): Amounts | undefined {
     const { asked } = way;
     const known = this.#consumed.get(asked) ?? new Map<Offered, Amounts | undefined>();
     this.#consumed.set(asked, known);
     if (!known.has(offered)) {
       const isSuited = this.#isSelected(claim, way, offered);
-      known.set(offered, isSuited ? consumedFrom(offered.device, asked.capacity?.requests) : undefined);
+      const consumed = isSuited ? consumedFrom(offered.device, asked.capacity?.requests) : undefined;
+      if (typeof consumed === "string") {
+        const [request, device] = [way.path.split("/").at(-1), asked.allocationMode === "All" ? offered.device.name : offered.id];
+        throw new AllocationProblem(`claim ${nameOf(claim)}, request ${request}: checking capacity for device ${device}: ${consumed}`);
+      }
+      known.set(offered, consumed);
     }
     return known.get(offered);
   }
-  #isSelected(claim: ResourceClaim, { deviceClass, asked }: Way, { device, slice }: Offered): boolean {
+  #isSelected(claim: ResourceClaim, { deviceClass, asked }: Way, { id, device, slice }: Offered): boolean {
     const facts = {
       driver: slice.spec.driver,
       allowMultipleAllocations: device.allowMultipleAllocations === true,
@@ -232,7 +234,8 @@ class Search {
       selectors.every(({ cel }, i) => {
         const said = this.#offer.selector(cel?.expression ?? "true")(facts);
         if (typeof said === "boolean") return said;
-        throw new AllocationProblem(`${of}: selector #${i}: CEL runtime error: ${said.failed}`);
+        const hint = said.failed.includes("no such key:") ? MISSING_KEY_HINT : "";
+        throw new AllocationProblem(`${of}: selector #${i} on device ${id}: CEL runtime error: ${said.failed}${hint}`);
       });
     return (
       matches(`class ${deviceClass.metadata.name}`, deviceClass.spec.selectors) &&
@@ -241,6 +244,8 @@ class Search {
     );
   }
 }
+const MISSING_KEY_HINT =
+  ". consider using CEL optional chaining (.? followed by orValue()) or guarding the check with has() for optional fields";
 const nameOf = ({ metadata: { namespace, name } }: ResourceClaim): string => (namespace ? `${namespace}/${name}` : name);
 
 const KEEPS_AWAY: ReadonlySet<string> = new Set(["NoSchedule", "NoExecute"]);

@@ -46,11 +46,7 @@ export function isOffered(at: Pick<Device, "nodeName" | "nodeSelector" | "allNod
   if (at.nodeName) return at.nodeName === node.name;
   return at.allNodes === true || (at.nodeSelector !== undefined && isAt(at.nodeSelector, node));
 }
-const hasCounters = ({ spec }: ResourceSlice): boolean => (spec.sharedCounters ?? []).length > 0;
-function concerns(slice: ResourceSlice, node: Selectable): boolean {
-  const { spec } = slice;
-  // Counters are needed wherever the pool is.
-  if (hasCounters(slice)) return true;
+function concerns({ spec }: ResourceSlice, node: Selectable): boolean {
   return spec.perDeviceNodeSelection ? (spec.devices ?? []).some((device) => isOffered(device, node)) : isOffered(spec, node);
 }
 
@@ -63,7 +59,7 @@ export class Inventory {
   constructor(slices: Iterable<ResourceSlice>) {
     for (const slice of slices) {
       const { nodeName } = slice.spec;
-      if (nodeName && !hasCounters(slice)) addTo(this.#ofNode, nodeName, slice);
+      if (nodeName) addTo(this.#ofNode, nodeName, slice);
       else this.#ofAll.push(slice);
       addTo(this.#ofPool, poolOf(slice), slice);
     }
@@ -95,7 +91,8 @@ export class Inventory {
     if (current.length !== resourceSliceCount) return { id, state: "incomplete", devices: [], elsewhere: [], counters: NO_COUNTERS };
     const devices = [...slices].sort(byName).flatMap((slice) => this.#devicesOf(slice));
     const elsewhere = current.filter((slice) => !slices.includes(slice)).flatMap((slice) => this.#devicesOf(slice));
-    const counters = sharedCounters(slices);
+    // Devices may use counters from a slice that names other nodes.
+    const counters = sharedCounters(current);
     const isValid = counters !== undefined && areUnique(devices) && [...devices, ...elsewhere].every((d) => isCounted(d, counters));
     return isValid
       ? { id, state: "ready", devices, elsewhere, counters }

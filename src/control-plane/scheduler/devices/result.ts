@@ -9,6 +9,7 @@ import type {
 import { formatQuantity } from "../../../kube/meta/index.ts";
 import type { Selectable } from "../cycle/index.ts";
 import type { Chosen, Offer } from "./allocate.ts";
+import { concerns } from "./constraints.ts";
 
 /** What is written into the status of a claim. */
 export function resultOf(
@@ -17,7 +18,11 @@ export function resultOf(
   node: Selectable,
   { shareId }: Pick<Offer, "shareId">,
 ): AllocationResult {
-  const config = [...classConfig(claim, chosen), ...claimConfig(claim, chosen)];
+  const config = [...classConfig(claim, chosen), ...claimConfig(claim, chosen)].map((one) => {
+    // A configuration without requests applies to all of them.
+    const { requests, ...forAll } = one;
+    return chosen.every(({ path }) => concerns(requests, path)) ? forAll : one;
+  });
   const nodeSelector = nodesOf(chosen, node);
   return {
     devices: { results: chosen.map((one) => deviceResult(one, shareId)), ...(config.length === 0 ? {} : { config }) },
@@ -64,15 +69,11 @@ function classConfig(claim: ResourceClaim, chosen: readonly Chosen[]): readonly 
     })),
   );
 }
-/** One that names several requests is there for each of them, as in kube-scheduler's results. */
-function claimConfig(claim: ResourceClaim, chosen: readonly Chosen[]): readonly DeviceAllocationConfiguration[] {
-  return (claim.spec.devices.config ?? []).flatMap((config) => {
-    const result = { source: "FromClaim" as const, ...config };
-    const { requests = [] } = config;
-    if (requests.length === 0) return [result];
-    return requestNames(claim, chosen).flatMap(([name, path]) => (requests.includes(name) || requests.includes(path) ? [result] : []));
-  });
-}
+/** Leaves out configurations that only name alternatives which were not chosen. */
+const claimConfig = (claim: ResourceClaim, chosen: readonly Chosen[]): readonly DeviceAllocationConfiguration[] =>
+  (claim.spec.devices.config ?? [])
+    .filter(({ requests = [] }) => requests.length === 0 || chosen.some(({ path }) => concerns(requests, path)))
+    .map((config) => ({ source: "FromClaim", ...config }));
 
 /** Nodes on which all the devices can be used; undefined: on all. */
 function nodesOf(chosen: readonly Chosen[], node: Selectable): NodeSelector | undefined {

@@ -60,9 +60,12 @@ export function limitsHint(event: ClusterEvent, pod: PodInfo): boolean {
   if (event.kind !== "storage") return false;
   const { of, object, old } = event;
   if (of === "persistentvolumeclaims") return old === undefined && uses(pod, object);
+  if (of === "csidrivers") return old !== undefined && mustBeInstalled(old) && !mustBeInstalled(object);
   return of === "csinodes" && (old === undefined || isRaised(limitsOf(old), limitsOf(object)));
 }
+const mustBeInstalled = (driver: KubeObject): boolean => (driver as unknown as CSIDriver).spec.preventPodSchedulingIfMissing === true;
 const limitsOf = (node: KubeObject): ReadonlyMap<string, number> =>
   new Map(((node as unknown as CSINode).spec.drivers ?? []).map(({ name, allocatable }) => [name, Number(allocatable?.count ?? 0)]));
+/** A newly installed driver counts too, even without a limit, because a pod may wait for it. */
 const isRaised = (was: ReadonlyMap<string, number>, is: ReadonlyMap<string, number>): boolean =>
-  [...is].some(([driver, count]) => count > (was.get(driver) ?? 0));
+  [...is].some(([driver, count]) => count > (was.get(driver) ?? -1));

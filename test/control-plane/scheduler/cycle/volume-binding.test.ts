@@ -255,6 +255,6 @@ const DECISIONS: readonly { readonly at: string; readonly state: string; readonl
 
 describe("a pod with volumes", () => {
   test.each(DECISIONS)("$at: $state: $decision", ({ given, decision }) => {
-    expect(decide(given).replace(/ (preemption|no new claims).*$/, "")).toBe(decision);
+    expect(decide(given).replace(/ preemption.*$/, "")).toBe(decision);
   });
 });

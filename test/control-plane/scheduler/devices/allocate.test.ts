@@ -4,7 +4,7 @@ import { byTime } from "../../../../src/control-plane/scheduler/devices/patience
 import { cel, claim, DRIVER, device, exactly, firstOf, found, shared, slice, summary } from "./kit.ts";
 
 /**
- * Which devices claims get, as kube-scheduler 1.36 decides with its default features. `at`: the function of its allocator (package
+ * Which devices claims get, as kube-scheduler 1.37 decides with its default features. `at`: the function of its allocator (package
  * structured/internal/incubating) that does so.
  */
 const NONE = "cannot allocate all claims";
@@ -69,7 +69,7 @@ const SELECTORS: readonly Decision[] = [
   [
     "an attribute that is missing",
     `device.attributes["${DRIVER}"].nope == "b"`,
-    "claim n/c: selector #0: CEL runtime error: no such key: nope",
+    "claim n/c: selector #0 on device gpu.example.com/n1/g1: CEL runtime error: no such key: nope. consider using CEL optional chaining (.? followed by orValue()) or guarding the check with has() for optional fields",
   ],
 ].map(([state = "", expression = "", decision = ""]) =>
   decide("selectorsMatch", `selected by ${state}`, { claims: one(exactly("r", cel(expression))), slices: THREE }, decision),
@@ -347,12 +347,19 @@ test("the allocation says where its devices are, and what drivers are told", () 
           { request: "r", driver: DRIVER, pool: "n1", device: "slow", bindingConditions: ["Ready"], bindingFailureConditions: ["Broken"] },
         ],
         config: [
-          { source: "FromClass", requests: ["r"], opaque: { driver: DRIVER, parameters: { a: 1 } } },
-          { source: "FromClaim", requests: ["r"], opaque: { driver: DRIVER, parameters: { b: 2 } } },
+          { source: "FromClass", opaque: { driver: DRIVER, parameters: { a: 1 } } },
+          { source: "FromClaim", opaque: { driver: DRIVER, parameters: { b: 2 } } },
         ],
       },
       nodeSelector: place,
     },
+  ]);
+});
+
+test("a configuration for some of the requests names them, and is listed once", () => {
+  const claims = [claim([exactly("a"), exactly("b"), exactly("c")], { config: [{ requests: ["a", "b"] }] })];
+  expect(found({ claims, slices: THREE })).toMatchObject([
+    { devices: { config: [{ source: "FromClass" }, { source: "FromClaim", requests: ["a", "b"] }] } },
   ]);
 });
 
@@ -388,4 +395,54 @@ test("a search without an end is given up, and one for a device that is not ther
   expect(summary({ claims: [claim([exactly("a", { count: 21 })], never)], slices: [many], patience })).toContain("timed out");
   expect(readings).toBe(5_001);
   expect(summary({ claims: [claim([exactly("a", { count: 9 }), exactly("b", { deviceClassName: "none" })])], slices: [many] })).toBe(NONE);
+});
+
+const inSteps = (validRange: object) => [slice("n1", [shared("s", "8Gi", { default: "1", validRange })])];
+const wantsMemory = (memory: string, more: object = {}) => one(exactly("r", { capacity: { requests: { memory } }, ...more }));
+const INVALID = 'claim n/c, request r: checking capacity for device gpu.example.com/n1/s: capacity "memory": ';
+test.each([
+  decide("roundUpRange", "a fractional step", { claims: wantsMemory("250m"), slices: inSteps({ min: "100m", step: "100m" }) }, "r=s:300m"),
+  decide("roundUpRange", "the step's format", { claims: wantsMemory("1024"), slices: inSteps({ min: "0", step: "1024k" }) }, "r=s:1024k"),
+  decide(
+    "roundUpRange",
+    "a request finer than a thousandth",
+    { claims: wantsMemory("1500u"), slices: inSteps({ min: "1m", step: "1m" }) },
+    `${INVALID}capacity request cannot be represented in the device's range arithmetic: request 1500u is not a representable milli value`,
+  ),
+  decide(
+    "CmpRequestOverCapacity",
+    "a negative request",
+    { claims: wantsMemory("-1"), slices: [slice("n1", [shared("s", "8Gi")])] },
+    `${INVALID}capacity value is negative`,
+  ),
+  decide(
+    "validateDeviceRequest",
+    "all devices, of which one is used up",
+    {
+      claims: wantsMemory("1Gi", { allocationMode: "All" }),
+      slices: [slice("n1", [shared("s", "8Gi"), shared("t", "8Gi")])],
+      taken: [{ device: "s", shareID: "x", consumedCapacity: { memory: "8Gi" } }],
+    },
+    NONE,
+  ),
+  decide(
+    "allocateOne",
+    "an alternative with a huge count",
+    { claims: one(firstOf("r", { count: 2n ** 63n - 1n }, {})), slices: THREE },
+    "r/way1=g1",
+  ),
+  decide(
+    "GatherPools",
+    "all devices, while a pool with counters is incomplete on another node",
+    {
+      claims: one(exactly("r", { allocationMode: "All" })),
+      slices: [
+        ...THREE,
+        slice("n2", [], { resourceSliceCount: 2 }, { sharedCounters: [{ name: "set", counters: { a: { value: "1" } } }] }),
+      ],
+    },
+    "r=g1,r=g2,r=g3",
+  ),
+])("$at: $state", ({ given, decision }) => {
+  expect(summary(given)).toBe(decision);
 });

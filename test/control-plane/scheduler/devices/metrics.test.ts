@@ -14,8 +14,8 @@ test("waits count for each device, and allocations only where a device has condi
   metrics.waited("default-scheduler", [claim], "timeout", 600_000);
   const lines = metrics.families().flatMap((family) => family.lines);
   expect(lines.filter((line) => !/_bucket|_sum/.test(line))).toEqual([
-    'scheduler_resourceclaim_creates_total{status="success"} 2',
-    'scheduler_resourceclaim_creates_total{status="failure"} 1',
+    'dynamic_resource_allocation_resourceclaim_creates_total{status="success",admin_access="false",owner_api_group="",owner_api_kind="Pod"} 2',
+    'dynamic_resource_allocation_resourceclaim_creates_total{status="failure",admin_access="false",owner_api_group="",owner_api_kind="Pod"} 1',
     ...["success", "timeout"].map(
       (status) => `scheduler_dra_bindingconditions_allocations_total{profile="default-scheduler",driver="a.dev",status="${status}"} 1`,
     ),

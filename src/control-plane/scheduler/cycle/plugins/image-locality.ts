@@ -5,10 +5,11 @@ import type { CyclePlugin } from "../types.ts";
 /** Prefers nodes that have the pod's images. Images on only a few nodes count less, or those nodes would get all pods. */
 export const imageLocality: CyclePlugin = {
   name: "ImageLocality",
-  scoreAll: ({ images, containers }, cluster, slots, scores) => {
+  scoreAll: ({ images, containers, spec }, cluster, slots, scores) => {
     if (!images.some((name) => cluster.nodesWithImage(name) > 0)) return false;
     const total = cluster.nodes.length;
-    const most = IMAGE_MAX_BYTES_PER_CONTAINER * containers;
+    const imageVolumes = (spec.volumes ?? []).filter(({ image }) => image !== undefined).length;
+    const most = IMAGE_MAX_BYTES_PER_CONTAINER * (containers + imageVolumes);
     const spread = new Map(images.map((name) => [name, cluster.nodesWithImage(name) / total]));
     slots.forEach((slot, i) => {
       const node = cluster.table.at(slot) as NodeInfo;

@@ -15,19 +15,20 @@ export { interPodAffinity } from "./inter-pod-affinity.ts";
 export { nodeAffinity } from "./nodes.ts";
 export { balancedAllocation, DEFAULT_STRATEGY, nodeResourcesFit, type ResourceWeight, type ScoringStrategy } from "./resources.ts";
 export { podTopologySpread } from "./topology-spread.ts";
+export { volumeBinding } from "./volume-binding.ts";
 export { conflicts, placesOf } from "./volumes.ts";
 
 /** In the order in which filters run: the first one that rejects a node is reported. The weights are kube-scheduler's. */
 export const DEFAULT_PLUGINS: readonly WeightedPlugin[] = [
-  { plugin: nodeUnschedulable, weight: 0 },
   { plugin: nodeName, weight: 0 },
+  { plugin: nodeUnschedulable, weight: 0 },
   { plugin: taintToleration, weight: 3 },
   { plugin: nodeAffinity(), weight: 2 },
   { plugin: nodePorts, weight: 0 },
   { plugin: nodeResourcesFit(), weight: 1 },
   { plugin: volumeRestrictions, weight: 0 },
   { plugin: nodeVolumeLimits, weight: 0 },
-  { plugin: volumeBinding, weight: 0 },
+  { plugin: volumeBinding(), weight: 1 },
   { plugin: volumeZone, weight: 0 },
   { plugin: podTopologySpread(), weight: 2 },
   { plugin: interPodAffinity(), weight: 2 },

@@ -16,6 +16,7 @@ import {
   USED_STORAGE,
 } from "../node-table.ts";
 import type { PodInfo } from "../pod-info.ts";
+import { type ScoreShape, scoreOnShape } from "../score-shape.ts";
 import type { CyclePlugin, Devices } from "../types.ts";
 import { FIT, fitStage } from "./fit.ts";
 
@@ -29,7 +30,7 @@ export type ScoringStrategy =
       readonly type: "RequestedToCapacityRatio";
       readonly resources: readonly ResourceWeight[];
       /** Utilization 0..100 to score 0..10, ascending. */
-      readonly shape: readonly { readonly utilization: number; readonly score: number }[];
+      readonly shape: ScoreShape;
     };
 const CPU_AND_MEMORY: readonly ResourceWeight[] = [
   { name: "cpu", weight: 1 },
@@ -99,21 +100,8 @@ function scoreOne(strategy: ScoringStrategy, after: number, allocatable: number)
     case "MostAllocated":
       return Math.trunc((Math.min(after, allocatable) * MAX_NODE_SCORE) / allocatable);
     default:
-      return onShape(strategy.shape, after > allocatable ? 100 : 100 - Math.trunc(((allocatable - after) * 100) / allocatable));
+      return scoreOnShape(strategy.shape, after > allocatable ? 100 : 100 - Math.trunc(((allocatable - after) * 100) / allocatable));
   }
-}
-const SHAPE_SCORE_MAX = 10;
-function onShape(shape: readonly { readonly utilization: number; readonly score: number }[], at: number): number {
-  const scaled = (score: number): number => (score * MAX_NODE_SCORE) / SHAPE_SCORE_MAX;
-  for (let i = 0; i < shape.length; i++) {
-    const point = shape[i] as (typeof shape)[number];
-    if (at > point.utilization) continue;
-    const from = shape[i - 1];
-    if (from === undefined) return scaled(point.score);
-    const rise = (scaled(point.score) - scaled(from.score)) * (at - from.utilization);
-    return scaled(from.score) + Math.trunc(rise / (point.utilization - from.utilization));
-  }
-  return scaled(shape.at(-1)?.score ?? 0);
 }
 
 /** Adds what one resource gives each node, and its weight where it counts. One resource after another: each loop is over plain numbers. */

@@ -7,7 +7,8 @@ import type { Cluster } from "../cluster.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { termsMatch } from "../node-selector.ts";
 import { type PodInfo, selectorOf } from "../pod-info.ts";
-import type { BeforeBinding, CyclePlugin, FilterStage, Rejection } from "../types.ts";
+import { type ScoreShape, scoreOnShape } from "../score-shape.ts";
+import type { BeforeBinding, CyclePlugin, FilterStage, Rejection, ScoreStage } from "../types.ts";
 import { asClaim, asClass, asVolume, type Claim, claimsOf, isAllowed, type Volume } from "./claims.ts";
 
 const NAME = "VolumeBinding";
@@ -72,18 +73,25 @@ const bytesOf = (text: string | undefined): number => wholeOf(text ?? "0");
 const NO_VOLUME = "node(s) didn't find available persistent volumes to bind";
 const NO_ROOM = "node(s) did not have enough free storage";
 
-/** Whether the driver has enough storage for the claim near this node. Drivers that publish no capacities always pass. */
-function hasRoom(claim: Claim, cls: StorageClass & KubeObject, node: NodeInfo, cluster: Cluster): boolean {
+const requestedBytes = (claim: Claim): number => bytesOf(claim.spec.resources?.requests?.["storage"]);
+
+/** Finds storage of the driver near this node that is large enough for the claim. Drivers that publish no capacities always pass. */
+function findCapacity(
+  claim: Claim,
+  cls: StorageClass & KubeObject,
+  node: NodeInfo,
+  cluster: Cluster,
+): CSIStorageCapacity | "untracked" | undefined {
   const driver = cluster.objects.csiDriver?.(cls.provisioner) as CSIDriver | undefined;
-  if (driver?.spec.storageCapacity !== true) return true;
-  const size = bytesOf(claim.spec.resources?.requests?.["storage"]);
+  if (driver?.spec.storageCapacity !== true) return "untracked";
+  const size = requestedBytes(claim);
   for (const capacity of (cluster.objects.capacities?.() ?? []) as Iterable<CSIStorageCapacity>) {
     const topology = capacity.nodeTopology === undefined ? undefined : selectorOf(capacity.nodeTopology);
     const isHere = topology !== undefined && matchesLabels(topology, node.labels);
     const room = capacity.maximumVolumeSize ?? capacity.capacity;
-    if (capacity.storageClassName === cls.metadata.name && isHere && room !== undefined && bytesOf(room) >= size) return true;
+    if (capacity.storageClassName === cls.metadata.name && isHere && room !== undefined && bytesOf(room) >= size) return capacity;
   }
-  return false;
+  return undefined;
 }
 
 /** A claim that waits for its pod, and the volumes that suit it on their own node. */
@@ -98,8 +106,7 @@ function waitingClaims(claims: readonly Claim[], cluster: Cluster): readonly Wai
   if (claims.length === 0) return [];
   const volumes = [...cluster.objects.volumes()] as Volume[];
   const selectedFor = ({ metadata }: Claim): string | undefined => metadata.annotations?.[SELECTED_NODE];
-  const rankOf = (claim: Claim): number =>
-    selectedFor(claim) === undefined ? bytesOf(claim.spec.resources?.requests?.["storage"]) : Number.NEGATIVE_INFINITY;
+  const rankOf = (claim: Claim): number => (selectedFor(claim) === undefined ? requestedBytes(claim) : Number.NEGATIVE_INFINITY);
   // A pod may use a claim twice.
   return [...new Set(claims)]
     .sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : Number(rankOf(a) > rankOf(b))))
@@ -109,25 +116,36 @@ function waitingClaims(claims: readonly Claim[], cluster: Cluster): readonly Wai
     });
 }
 
-/** The writes for waiting claims if the pod is assigned to this node, or why that is impossible. */
-function plan(waiting: readonly Waiting[], node: NodeInfo, cluster: Cluster): readonly BeforeBinding[] | string {
-  const steps: BeforeBinding[] = [];
+/** On one node, a waiting claim gets an existing volume, or one that is provisioned for it. */
+type Assignment =
+  | { readonly kind: "bindVolume"; readonly claim: Claim; readonly volume: Volume }
+  | { readonly kind: "provision"; readonly claim: Claim; readonly capacity: CSIStorageCapacity | "untracked" };
+
+/** Returns what the waiting claims get if the pod is assigned to this node, or why that is impossible. */
+function plan(waiting: readonly Waiting[], node: NodeInfo, cluster: Cluster): readonly Assignment[] | string {
+  const assignments: Assignment[] = [];
   const taken = new Set<Volume>();
   if (waiting.some(({ selected }) => selected !== undefined && selected !== node.name)) return NO_VOLUME;
   for (const { claim, candidates, selected } of waiting) {
-    const [namespace, name] = [claim.metadata.namespace ?? "", claim.metadata.name ?? ""];
     const volume = selected === undefined ? candidates.find((v) => !taken.has(v) && isNear(v, node)) : undefined;
     if (volume) {
       taken.add(volume);
-      steps.push({ kind: "bindVolume", volume: volume.metadata.name ?? "", namespace, claim: name });
+      assignments.push({ kind: "bindVolume", claim, volume });
       continue;
     }
     const cls = asClass(cluster.objects.storageClass(classOf(claim)));
     if (cls === undefined || cls.provisioner === NO_PROVISIONER || !isAllowed(cls.allowedTopologies, node.labels)) return NO_VOLUME;
-    if (!hasRoom(claim, cls, node, cluster)) return NO_ROOM;
-    steps.push({ kind: "provision", namespace, claim: name, node: node.name });
+    const capacity = findCapacity(claim, cls, node, cluster);
+    if (capacity === undefined) return NO_ROOM;
+    assignments.push({ kind: "provision", claim, capacity });
   }
-  return steps;
+  return assignments;
+}
+function toWrite(assignment: Assignment, node: NodeInfo): BeforeBinding {
+  const { namespace = "", name: claim = "" } = assignment.claim.metadata;
+  return assignment.kind === "bindVolume"
+    ? { kind: "bindVolume", volume: assignment.volume.metadata.name ?? "", namespace, claim }
+    : { kind: "provision", namespace, claim, node: node.name };
 }
 
 function startFilter(pod: PodInfo, cluster: Cluster): FilterStage | Rejection | undefined {
@@ -146,8 +164,47 @@ function startFilter(pod: PodInfo, cluster: Cluster): FilterStage | Rejection | 
     isStatic: true,
     beforeBinding: (node) => {
       const planned = plan(waiting, node, cluster);
-      return typeof planned === "string" ? [] : planned;
+      return typeof planned === "string" ? [] : planned.map((assignment) => toWrite(assignment, node));
     },
   };
 }
-export const volumeBinding: CyclePlugin = { name: NAME, startFilter };
+
+/** Returns the percentage of each storage class that the pod would use. Existing volumes count if it gets any, and otherwise the drivers' storage. */
+function utilizations(assignments: readonly Assignment[]): readonly number[] {
+  const bindsVolumes = assignments.some(({ kind }) => kind === "bindVolume");
+  const byClass = new Map<string, { requested: number; capacity: number }>();
+  for (const assignment of assignments) {
+    const sums = byClass.get(classOf(assignment.claim)) ?? { requested: 0, capacity: 0 };
+    if (assignment.kind === "bindVolume") sums.capacity += bytesOf(assignment.volume.spec.capacity?.["storage"]);
+    else if (bindsVolumes || assignment.capacity === "untracked") continue;
+    // All claims of a class are provisioned from the same storage, so it counts once.
+    else sums.capacity = bytesOf(assignment.capacity.capacity);
+    sums.requested += requestedBytes(assignment.claim);
+    byClass.set(classOf(assignment.claim), sums);
+  }
+  return [...byClass.values()].map(({ requested, capacity }) => (requested >= capacity ? 100 : Math.trunc((requested * 100) / capacity)));
+}
+
+function startScore(pod: PodInfo, cluster: Cluster, shape: ScoreShape): ScoreStage | undefined {
+  const claims = claimsFor(pod, cluster);
+  if (claims === undefined || "reasons" in claims || claims.waiting.length === 0) return undefined;
+  const waiting = waitingClaims(claims.waiting, cluster);
+  return {
+    score: (node) => {
+      const planned = plan(waiting, node, cluster);
+      const scores = typeof planned === "string" ? [] : utilizations(planned).map((percent) => scoreOnShape(shape, percent));
+      return scores.length === 0 ? 0 : Math.round(scores.reduce((sum, score) => sum + score) / scores.length);
+    },
+  };
+}
+
+/** By default, the node with the most storage to spare wins. */
+const MOST_FREE: ScoreShape = [
+  { utilization: 0, score: 10 },
+  { utilization: 100, score: 0 },
+];
+export const volumeBinding = (shape = MOST_FREE): CyclePlugin => ({
+  name: NAME,
+  startFilter,
+  startScore: (pod, cluster) => startScore(pod, cluster, shape),
+});

@@ -1,4 +1,4 @@
-import type { CSINode, CSIPersistentVolumeSource, VolumeAttachment } from "../../../../kube/api/index.ts";
+import type { CSIDriver, CSINode, CSINodeDriver, CSIPersistentVolumeSource, VolumeAttachment } from "../../../../kube/api/index.ts";
 import { limitedDriverOf, limitedInPod, limitedVolume } from "../../../../kube/csi/translation/index.ts";
 import type { KubeObject } from "../../../../kube/meta/index.ts";
 import { classOf } from "../../../../kube/volumes/index.ts";
@@ -113,11 +113,23 @@ export const nodeVolumeLimits: CyclePlugin = {
   name: "NodeVolumeLimits",
   startFilter: (pod, cluster) => {
     const wanted = attachments(pod, cluster);
-    return wanted.size === 0 ? undefined : { filter: (node) => (hasRoom(node, wanted, cluster) ? undefined : TOO_MANY) };
+    if (wanted.size === 0) return undefined;
+    const required = requiredDrivers(wanted.values(), cluster);
+    return {
+      filter: (node) => {
+        const drivers = (cluster.objects.csiNode(node.name) as CSINode | undefined)?.spec?.drivers ?? [];
+        const missing = required.find(({ driver }) => !drivers.some(({ name }) => name === driver));
+        return missing?.rejection ?? (hasRoom(node, drivers, wanted, cluster) ? undefined : TOO_MANY);
+      },
+    };
   },
 };
-function hasRoom(node: NodeInfo, wanted: ReadonlyMap<string, string>, cluster: Cluster): boolean {
-  const drivers = (cluster.objects.csiNode(node.name) as CSINode | undefined)?.spec?.drivers ?? [];
+/** Returns the drivers whose CSIDriver keeps pods away from nodes on which they are not installed. */
+const requiredDrivers = (drivers: Iterable<string>, cluster: Cluster): readonly { driver: string; rejection: Rejection }[] =>
+  [...new Set(drivers)]
+    .filter((driver) => (cluster.objects.csiDriver?.(driver) as CSIDriver | undefined)?.spec.preventPodSchedulingIfMissing === true)
+    .map((driver) => ({ driver, rejection: reject("NodeVolumeLimits", true, `${driver} CSI driver is not installed on the node`) }));
+function hasRoom(node: NodeInfo, drivers: readonly CSINodeDriver[], wanted: ReadonlyMap<string, string>, cluster: Cluster): boolean {
   const limits = new Map(drivers.flatMap((d) => (d.allocatable?.count === undefined ? [] : [[d.name, d.allocatable.count] as const])));
   if (limits.size === 0) return true;
   const attached = stillAttached(node.name, cluster);
