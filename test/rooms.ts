@@ -696,6 +696,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "control-plane/controllers": {
     may: [
+      "lib/pki",
       "lib/pki/codec",
       "lib/base",
       "lib/base/ip",

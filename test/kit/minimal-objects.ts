@@ -1,3 +1,6 @@
+import { pemBlocks } from "../../src/lib/pki/codec/index.ts";
+import { makeRequest, selfSigned } from "../../src/lib/pki/index.ts";
+
 /** The least that is valid of every built-in kind, by "group/Kind"; metadata, kind and version are the caller's. */
 const CONTAINERS = { containers: [{ name: "c", image: "registry.example/c:1" }] };
 const LABELS = { app: "least" };
@@ -72,6 +75,14 @@ const CLUSTER: Readonly<Record<string, object>> = {
       service: { name: "least", namespace: "default" },
     },
   },
+  "certificates.k8s.io/ClusterTrustBundle": { spec: { trustBundle: selfSigned({ commonName: "least", usages: ["server"] }).certPem } },
+  "certificates.k8s.io/PodCertificateRequest": {
+    spec: {
+      signerName: "example.com/least",
+      ...{ podName: "least", podUID: "p", serviceAccountName: "least", serviceAccountUID: "s", nodeName: "least", nodeUID: "n" },
+      stubPKCS10Request: Buffer.from(pemBlocks(makeRequest({ commonName: "" }).requestPem)[0]?.bytes ?? []).toString("base64"),
+    },
+  },
   "certificates.k8s.io/CertificateSigningRequest": {
     spec: {
       request:
@@ -114,6 +125,8 @@ const ADMISSION: Readonly<Record<string, object>> = {
 
 const DEVICES_AND_STORAGE: Readonly<Record<string, object>> = {
   "resource.k8s.io/DeviceClass": { spec: {} },
+  "resource.k8s.io/DeviceTaintRule": { spec: { taint: { key: "least", effect: "NoSchedule" } } },
+  "storagemigration.k8s.io/StorageVersionMigration": { spec: { resource: { group: "nowhere.example.com", resource: "things" } } },
   "resource.k8s.io/ResourceClaim": { spec: {} },
   "resource.k8s.io/ResourceClaimTemplate": { spec: { spec: {} } },
   "resource.k8s.io/ResourceSlice": {

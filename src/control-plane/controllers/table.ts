@@ -2,6 +2,7 @@ import { attachDetachRow } from "./attachdetach/reconcile.ts";
 import { certificateApprovingRow } from "./certificateapproving/reconcile.ts";
 import { certificateSigningRow } from "./certificatesigning/reconcile.ts";
 import { clusterRoleAggregationRow } from "./clusterroleaggregation/reconcile.ts";
+import { clusterTrustBundlePublisher } from "./clustertrustbundle/reconcile.ts";
 import { cronJobRow } from "./cronjob/reconcile.ts";
 import { daemonSetRow } from "./daemonset/reconcile.ts";
 import { deploymentRow } from "./deployment/reconcile.ts";
@@ -20,6 +21,7 @@ import { namespaceController } from "./namespace/reconcile.ts";
 import { nodeLifecycleRow } from "./nodelifecycle/reconcile.ts";
 import { persistentVolumeRow } from "./persistentvolume/reconcile.ts";
 import { persistentVolumeExpanderRow } from "./persistentvolumeexpander/reconcile.ts";
+import { podCertificateRequestCleaner } from "./podcertificatecleaner/reconcile.ts";
 import { podGcRow } from "./podgc/reconcile.ts";
 import { replicaSetRow } from "./replicaset/reconcile.ts";
 import { replicationControllerRow } from "./replicationcontroller/reconcile.ts";
@@ -30,6 +32,7 @@ import { serviceAccountRow } from "./serviceaccount/reconcile.ts";
 import { serviceAccountTokenRow } from "./serviceaccounttoken/reconcile.ts";
 import { serviceCidrRow } from "./servicecidr/reconcile.ts";
 import { statefulSetRow } from "./statefulset/reconcile.ts";
+import { storageVersionMigrator } from "./storageversionmigration/reconcile.ts";
 import { taintEvictionRow } from "./tainteviction/reconcile.ts";
 import { tokenCleanerRow } from "./tokencleaner/reconcile.ts";
 import { ttlAfterFinishedRow } from "./ttlafterfinished/reconcile.ts";
@@ -77,4 +80,7 @@ export const CONTROLLERS: readonly ControllerDefinition[] = [
   tokenCleanerRow,
   legacyTokenCleanerRow,
   serviceCidrRow,
+  clusterTrustBundlePublisher,
+  podCertificateRequestCleaner,
+  storageVersionMigrator,
 ];

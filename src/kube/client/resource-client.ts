@@ -33,6 +33,8 @@ export interface WatchOptions extends Selection {
 export interface ListOf<T> {
   readonly resourceVersion: string;
   readonly continue: string;
+  /** The number of objects after this page, if more follow and the server counts them. */
+  readonly remainingItemCount?: number;
   readonly items: readonly T[];
 }
 export interface WriteOptions {
@@ -119,7 +121,10 @@ export class ResourceClient<T extends ApiObject> {
   /** One page; `continue` asks for the next. */
   async list(options: ListOptions = {}): Promise<ListOf<T>> {
     const { signal, ...query } = options;
-    const list = await this.#rest.json<{ metadata: { resourceVersion?: string; continue?: string }; items?: T[] }>({
+    const list = await this.#rest.json<{
+      metadata: { resourceVersion?: string; continue?: string; remainingItemCount?: number };
+      items?: T[];
+    }>({
       method: "GET",
       path: this.path(),
       query,
@@ -129,7 +134,8 @@ export class ResourceClient<T extends ApiObject> {
     const header = { apiVersion: apiVersionOf(this.of), kind: this.of.kind };
     // Lists of typed kinds leave these out of their items.
     const items = (list.items ?? []).map((item) => (item.kind === undefined ? { ...header, ...item } : item));
-    return { resourceVersion: list.metadata.resourceVersion ?? "", continue: list.metadata.continue ?? "", items };
+    const { resourceVersion = "", continue: token = "", remainingItemCount } = list.metadata;
+    return { resourceVersion, continue: token, ...(remainingItemCount !== undefined && { remainingItemCount }), items };
   }
   /** All pages. A continue token that expired between two of them throws: begin again. */
   async listAll(options: Omit<ListOptions, "continue"> = {}): Promise<ListOf<T>> {

@@ -14,6 +14,9 @@ export function readBundle(pem: string): readonly X509Certificate[] {
 export const writeBundle = (certificates: readonly X509Certificate[]): string =>
   certificates.map((certificate) => certificate.toString()).join("");
 
+/** Returns the SHA-256 of a bundle's text in hex. */
+export const bundleHash = (pem: string): string => createHash("sha256").update(pem).digest("hex");
+
 /** Each private key of a PEM file, in order. */
 export const privateKeyPems = (pem: string): readonly string[] =>
   pemBlocks(pem).flatMap(({ type, bytes }) => (type.endsWith("PRIVATE KEY") ? [writePem(type, bytes)] : []));

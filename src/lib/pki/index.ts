@@ -11,7 +11,7 @@ export {
   renewCa,
   selfSigned,
 } from "./authority.ts";
-export { findIssuer, privateKeyPems, publicKeyHash, readBundle, writeBundle } from "./bundle.ts";
+export { bundleHash, findIssuer, privateKeyPems, publicKeyHash, readBundle, writeBundle } from "./bundle.ts";
 export type { Subject } from "./certificate.ts";
 export { authorityId, authorityIds, type Chain, verifyChain } from "./chain.ts";
 export { detachedSignature } from "./detached.ts";

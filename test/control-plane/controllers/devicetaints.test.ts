@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { claimsOf, leavesAtMs } from "../../../src/control-plane/controllers/devicetainteviction/plan.ts";
-import type { DeviceTaint, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../src/kube/api/index.ts";
+import { claimsOf, planEviction } from "../../../src/control-plane/controllers/devicetainteviction/plan.ts";
+import type { DeviceTaint, DeviceTaintRule, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../src/kube/api/index.ts";
 
 const ADDED = "2026-01-01T00:00:00Z";
 const ADDED_MS = Date.parse(ADDED);
@@ -29,6 +29,9 @@ const until = (seconds?: number, more: Partial<DeviceToleration> = {}): DeviceTo
   ...(seconds === undefined ? {} : { tolerationSeconds: seconds }),
   ...more,
 });
+
+const leavesAtMs = (claims: readonly ResourceClaim[], slicesOf: () => readonly ResourceSlice[]): number | undefined =>
+  planEviction(claims, { slicesOf, rules: [] })?.atMs;
 
 describe("a pod leaves a tainted device", () => {
   test.each<{ name: string; taints: readonly DeviceTaint[]; tolerations: readonly DeviceToleration[]; at: number | undefined }>([
@@ -82,8 +85,24 @@ describe("a pod uses a claim", () => {
       claim: claim([], owned("u-o")),
       uses: 0,
     },
+    {
+      name: "that was made for its extended resources",
+      pod: pod({ resourceClaimName: "other" }, { extendedResourceClaimStatus: { resourceClaimName: "c" } }),
+      claim: claim([], owned("u-p")),
+      uses: 1,
+    },
     { name: "not before it is reserved", pod: pod({ resourceClaimName: "c" }), claim: claim([], { status: {} }), uses: 0 },
   ])("$name", ({ pod: user, claim: of, uses }) => {
     expect(claimsOf(user, (name) => (name === "c" ? of : undefined))).toHaveLength(uses);
   });
+});
+
+test.each([
+  { name: "without a selector evicts nothing", deviceSelector: undefined, evicts: false },
+  { name: "with an empty selector evicts from every device", deviceSelector: {}, evicts: true },
+  { name: "evicts from the device that it names", deviceSelector: { driver: "gpu.dev", pool: "a", device: "g1" }, evicts: true },
+  { name: "leaves other pools alone", deviceSelector: { driver: "gpu.dev", pool: "b" }, evicts: false },
+])("a DeviceTaintRule $name", ({ deviceSelector, evicts }) => {
+  const rule = { metadata: meta("r"), spec: { deviceSelector, taint: broken } } as DeviceTaintRule;
+  expect(planEviction([claim()], { slicesOf: () => [], rules: [rule] })).toEqual(evicts ? { atMs: ADDED_MS, rules: [rule] } : undefined);
 });

@@ -5,9 +5,12 @@ import { type RunningControllers, startControllers } from "../../../src/control-
 import { httpsTransport, RestClient, readKubeconfig, type Transport } from "../../../src/kube/client/index.ts";
 import type { Clock } from "../../../src/lib/host/index.ts";
 import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { selfSigned } from "../../../src/lib/pki/index.ts";
 import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
 import { MovableClock } from "../../kit/movable-clock.ts";
 import { until } from "../../kit/until.ts";
+
+export const ROOT_CA = selfSigned({ commonName: "ca", usages: ["server"] }).certPem;
 
 export interface Condition {
   readonly type: string;
@@ -65,7 +68,11 @@ export class World {
       random: createNodeRandom(),
       log: createNodeLog({ level: "error" }),
       identity: "test",
-      controllers: { rootCa: "the authority", nodeMonitorGraceMs: graceMs, autoscalerSyncMs: 100 },
+      controllers: {
+        rootCa: ROOT_CA,
+        nodeMonitorGraceMs: graceMs,
+        autoscalerSyncMs: 100,
+      },
     });
   }
   static async start(nodes: number, graceMs = 50_000): Promise<World> {

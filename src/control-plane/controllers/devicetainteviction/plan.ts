@@ -1,9 +1,9 @@
-import type { DeviceTaint, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../kube/api/index.ts";
+import type { Device, DeviceTaint, DeviceTaintRule, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../kube/api/index.ts";
 import { controllerOf, msOf } from "../../../kube/client/index.ts";
-import { encodeJson, tolerates } from "../../../kube/meta/index.ts";
+import { encodeJson, selectsDevice, tolerates } from "../../../kube/meta/index.ts";
 import { maxOf, minOf } from "../../../lib/base/index.ts";
 
-const EVICTS = "NoExecute";
+export const EVICTS = "NoExecute";
 interface Pool {
   readonly driver: string;
   readonly pool: string;
@@ -21,37 +21,55 @@ export const evictingText = ({ spec }: ResourceSlice): string =>
     (spec.devices ?? []).map(({ name, taints }) => [name, taints?.filter(({ effect }) => effect === EVICTS)]),
   ]);
 
-/** The claims that a pod uses. One that was made for another pod of that name is not among them. */
+/** Returns the claims that a pod uses, including that for its extended resources. One that was made for another pod of that name is left out. */
 export function claimsOf(pod: Pod, named: (name: string) => ResourceClaim | undefined): readonly ResourceClaim[] {
   const { name: podName, uid } = pod.metadata;
   const made = new Map((pod.status?.resourceClaimStatuses ?? []).map((s) => [s.name, s.resourceClaimName]));
-  return (pod.spec.resourceClaims ?? []).flatMap(({ name, resourceClaimName }) => {
-    const claim = named(resourceClaimName ?? made.get(name) ?? "");
-    if (claim === undefined) return [];
-    const isIts = resourceClaimName !== undefined || controllerOf(claim)?.uid === uid;
-    const isReserved = (claim.status?.reservedFor ?? []).some(
-      (user) => user.resource === "pods" && user.name === podName && user.uid === uid,
-    );
-    return isIts && isReserved ? [claim] : [];
-  });
+  const owned = (name: string | undefined): ResourceClaim | undefined => {
+    const claim = name === undefined ? undefined : named(name);
+    return claim !== undefined && controllerOf(claim)?.uid === uid ? claim : undefined;
+  };
+  const claims = (pod.spec.resourceClaims ?? []).map(({ name, resourceClaimName }) =>
+    resourceClaimName === undefined ? owned(made.get(name)) : named(resourceClaimName),
+  );
+  return [...claims, owned(pod.status?.extendedResourceClaimStatus?.resourceClaimName)]
+    .filter((claim) => claim !== undefined)
+    .filter(({ status }) => status?.reservedFor?.some((user) => user.resource === "pods" && user.name === podName && user.uid === uid));
 }
 
-/**
- * When a pod must leave the devices of its claims: wall-clock milliseconds, undefined for never. `slicesOf` returns the slices of a pool.
- */
-export function leavesAtMs(claims: readonly ResourceClaim[], slicesOf: (pool: string) => readonly ResourceSlice[]): number | undefined {
-  const dues = claims
-    .flatMap((claim) => claim.status?.allocation?.devices.results ?? [])
-    .flatMap((result) =>
-      taintsOf(slicesOf(poolKey(result)), result.device).flatMap((taint) => dueOf(taint, result.tolerations ?? []) ?? []),
-    );
-  return dues.length === 0 ? undefined : minOf(dues);
+export interface TaintSources {
+  slicesOf(pool: string): readonly ResourceSlice[];
+  readonly rules: readonly DeviceTaintRule[];
 }
-function taintsOf(slices: readonly ResourceSlice[], name: string): readonly DeviceTaint[] {
+export interface Eviction {
+  /** The pod has to leave at this wall-clock time. */
+  readonly atMs: number;
+  /** These rules evict the pod, now or later. */
+  readonly rules: readonly DeviceTaintRule[];
+}
+/** Returns when a pod must leave the devices of its claims, or undefined if it may stay. */
+export function planEviction(claims: readonly ResourceClaim[], { slicesOf, rules }: TaintSources): Eviction | undefined {
+  const dues: number[] = [];
+  const causes = new Set<DeviceTaintRule>();
+  for (const result of claims.flatMap((claim) => claim.status?.allocation?.devices.results ?? [])) {
+    const device = publishedDevices(slicesOf(poolKey(result))).find(({ name }) => name === result.device);
+    const ofDriver = (device?.taints ?? []).map((taint) => ({ taint, rule: undefined }));
+    const ofRules = rules
+      .filter(({ spec }) => selectsDevice(spec.deviceSelector, result))
+      .map((rule) => ({ taint: rule.spec.taint, rule }));
+    for (const { taint, rule } of [...ofDriver, ...ofRules]) {
+      const dueMs = taint.effect === EVICTS ? dueOf(taint, result.tolerations ?? []) : undefined;
+      if (dueMs === undefined) continue;
+      dues.push(dueMs);
+      if (rule !== undefined) causes.add(rule);
+    }
+  }
+  return dues.length === 0 ? undefined : { atMs: minOf(dues), rules: [...causes] };
+}
+/** Returns the devices of a pool's newest generation. */
+export function publishedDevices(slices: readonly ResourceSlice[]): readonly Device[] {
   const newest = maxOf(slices.map(({ spec }) => spec.pool.generation));
-  const current = slices.filter(({ spec }) => spec.pool.generation === newest);
-  const device = current.flatMap(({ spec }) => spec.devices ?? []).find((each) => each.name === name);
-  return (device?.taints ?? []).filter(({ effect }) => effect === EVICTS);
+  return slices.filter(({ spec }) => spec.pool.generation === newest).flatMap(({ spec }) => spec.devices ?? []);
 }
 /** Undefined: tolerated for ever. */
 function dueOf(taint: DeviceTaint, tolerations: readonly DeviceToleration[]): number | undefined {
