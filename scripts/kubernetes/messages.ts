@@ -36,6 +36,7 @@ for (const v of [
   "certificates.v1beta1",
 ])
   SPECIAL[`k8s.io.api.${v}.ExtraValue`] = "L";
+SPECIAL["k8s.io.api.authentication.v1.AttestationValue"] = "L";
 SPECIAL[`${META}.Verbs`] = "L";
 SPECIAL["k8s.io.api.authentication.v1.AttestationValue"] = "L";
 const SCALARS: Table = { string: "s", bool: "b", int32: "i", int64: "l", double: "d", bytes: "y" };

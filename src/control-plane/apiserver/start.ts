@@ -56,7 +56,7 @@ import { cachedReader, quotaCharger, Registry, randomSuffix, SYSTEM_IDENTIFIERS,
 import { withPasswords } from "./registry-clients.ts";
 import { builtinRows, listBuiltinRows, type ResourceRow, ResourceTable } from "./resources/index.ts";
 import { ApiServer, type PathHandler } from "./server.ts";
-import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.ts";
+import { AddressKeeper, Claims, clusterRanges, type PortRange, serviceHooks } from "./services/index.ts";
 import { StartGate } from "./start-gate.ts";
 import { createStepAsideControl, registerListener, type StepAsideControl } from "./step-aside-control.ts";
 import { StepAsideGate } from "./step-aside-gate.ts";
@@ -256,9 +256,6 @@ const verbHooks = ({ injector }: ApiServerOptions, authorizers: readonly Authori
 const serviceRanges = async (reader: ReturnType<typeof cachedReader>, { serviceCidrs }: ApiServerOptions) =>
   clusterRanges(await reader.list("networking.k8s.io", "servicecidrs", ""), serviceCidrs);
 
-const hooksOf = (claims: Claims, ranges: Parameters<typeof serviceHooks>[1], of: Parameters<typeof endpointsRemover>[0]) =>
-  new Map([["/services", serviceHooks(claims, ranges, endpointsRemover(of))]]);
-
 /** All requests to nodes, pods and services leave through one client, those to webhooks through another that keeps its connections. */
 function outgoingOf({ dial, localWebhook, webhooks: given }: ApiServerOptions, reader: ReturnType<typeof cachedReader>, ids: Identifiers) {
   const pick = (n: number): number => (n <= 1 ? 0 : ids.below(n));
@@ -403,7 +400,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const { clock, log, ids = SYSTEM_IDENTIFIERS } = options;
   const { store, encryption, cacher, compactor, table, checker, release } = storageOf(options, life);
   const claims = new Claims(store, { ...options, ids });
-  const hooks = hooksOf(claims, () => serviceRanges(reader, options), { registry: () => registry, table, clock, log });
+  const hooks = new Map([["/services", serviceHooks(claims, () => serviceRanges(reader, options))]]);
   const registry: Registry = new Registry(store, { hooks, recent: (key) => cacher.get(key), ids });
   const reader = cachedReader(table, cacher, store);
   const { pick, client, webhooks, converterOf, elsewhere } = outgoingOf(options, reader, ids);
@@ -460,7 +457,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
       ...othersIn(aggregator, more, () => measured.flatMap((part) => part?.families() ?? [])),
     }),
     actions: [
-      (x) => streamAction(x, { reader, authorizers, outgoings, pick }),
+      (x) => streamAction(x, { reader, authorizers, outgoings, pick, serviceCidrs: options.serviceCidrs }),
       (x) => actionFor(x, { reader, authorizers: asked, tokens, issuer: { terms, sign } }),
     ],
   });

@@ -135,13 +135,15 @@ function readable(errors: readonly FieldError[]): readonly FieldError[] {
   return errors;
 }
 
-/** 422 with every cause; the message names each error once, the causes as often as it was found. */
+/** 422 with every cause. The message names each error once, and the causes do too with `hasDistinctCauses`. */
 export function invalidObject(
   kind: { readonly group: string; readonly kind: string },
   name: string,
   found: readonly FieldError[],
+  { hasDistinctCauses = false } = {},
 ): StatusError {
   const errors = readable(found);
+  const causes = hasDistinctCauses ? [...new Map(errors.map((error) => [textOf(error), error])).values()] : errors;
   const rest = found.length === errors.length ? [] : [`and ${found.length - errors.length} more`];
   const what = kind.group === "" ? kind.kind : `${kind.kind}.${kind.group}`;
   const list = errors.length === 0 ? "" : `: ${aggregate([...errors.map(textOf), ...rest])}`;
@@ -150,7 +152,7 @@ export function invalidObject(
       ...(name === "" ? {} : { name }),
       ...(kind.group === "" ? {} : { group: kind.group }),
       ...(kind.kind === "" ? {} : { kind: kind.kind }),
-      ...(errors.length === 0 ? {} : { causes: errors.map(causeOf) }),
+      ...(errors.length === 0 ? {} : { causes: causes.map(causeOf) }),
     },
   });
 }

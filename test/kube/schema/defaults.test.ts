@@ -36,16 +36,6 @@ describe("a pod", () => {
     expect(JSON.stringify(template)).not.toContain("enableServiceLinks");
   });
 
-  test("gets requests of its own from its containers where it has limits of its own", () => {
-    const container = (cpu: string, more: JsonObject = {}): JsonObject => ({ name: "c", resources: { requests: { cpu } }, ...more });
-    const spec = {
-      resources: { limits: { cpu: "4", memory: "2Gi" } },
-      initContainers: [container("100m", { restartPolicy: "Always" }), container("2")],
-      containers: [container("500m"), container("250m")],
-    };
-    expect(pod(spec)["resources"]).toEqual({ limits: { cpu: "4", memory: "2Gi" }, requests: { cpu: "2100m", memory: "2Gi" } });
-  });
-
   test("of the host's network has the host's ports; a negative grace is one second", () => {
     const spec = pod({ hostNetwork: true, terminationGracePeriodSeconds: -5, containers: [{ name: "c", ports: [{ containerPort: 80 }] }] });
     expect(spec).toMatchObject({ terminationGracePeriodSeconds: 1, containers: [{ ports: [{ hostPort: 80, protocol: "TCP" }] }] });

@@ -1,8 +1,12 @@
 import {
+  aggregate,
   badRequest,
   conflict,
   copyFields,
+  dnsSubdomainErrors,
   type FieldError,
+  invalid,
+  invalidObject,
   type Json,
   type JsonObject,
   type KubeObject,
@@ -10,6 +14,7 @@ import {
   textOf,
 } from "../../../kube/meta/index.ts";
 import type { ApiResponse } from "../chain/index.ts";
+import { boundMetadataErrors } from "../validation/index.ts";
 import {
   admitMutating,
   admitValidating,
@@ -43,7 +48,7 @@ export async function bindAction(x: Exchange): Promise<ApiResponse> {
   if ((binding.metadata.name ?? "") !== name) throw badRequest("name in URL does not match name in Binding object");
   const target = (binding["target"] ?? {}) as JsonObject;
   const errors = bindingErrors(target);
-  if (errors.length > 0) throw unnamed(errors.map(textOf).join(", "));
+  if (errors.length > 0) throw unnamed(aggregate(errors.map(textOf)));
   await admitValidating(x, about);
   if (name === "") throw badRequest("Name parameter required.");
   const pods = podsOf(x, name);
@@ -58,8 +63,9 @@ function bindingErrors(target: JsonObject): readonly FieldError[] {
   const kind = String(target["kind"] ?? "");
   if (kind !== "" && kind !== "Node")
     errors.push({ type: "NotSupported", path: "target.kind", value: JSON.stringify(kind), detail: 'supported values: "Node", "<empty>"' });
-  if (!target["name"]) errors.push(required("target.name"));
-  return errors;
+  const name = String(target["name"] ?? "");
+  if (name === "") return [...errors, required("target.name")];
+  return errors.length > 0 ? errors : dnsSubdomainErrors(name, false).map((why) => invalid("target.name", name, why));
 }
 /** The pod with its node; fields that the binding does not set stay those of the stored pod. */
 function bound(x: Exchange, pod: KubeObject, binding: KubeObject, node: string): KubeObject {
@@ -77,6 +83,8 @@ function bound(x: Exchange, pod: KubeObject, binding: KubeObject, node: string):
   const placed = copyFields(spec);
   placed["nodeName"] = node;
   changed["spec"] = placed;
+  const errors = annotations || labels ? boundMetadataErrors(changed, pod) : [];
+  if (errors.length > 0) throw invalidObject({ group: "", kind: "Binding" }, pod.metadata.name ?? "", errors);
   const status = copyFields((pod["status"] ?? {}) as JsonObject);
   // The pod is on a node now, so no other node is reserved for it.
   if (status["nominatedNodeName"] !== undefined) delete status["nominatedNodeName"];

@@ -166,10 +166,16 @@ function decremented(budget: KubeObject, pod: KubeObject, nowMs: number): KubeOb
   if (numberIn(status, "observedGeneration") < (budget.metadata.generation ?? 0)) throw stillProcessed(name);
   const allowed = numberIn(status, "disruptionsAllowed");
   const disrupted = (status["disruptedPods"] ?? {}) as JsonObject;
-  const refuse = (why: string) => forbidden({ group: "policy", resource: "poddisruptionbudget" }, name, why);
+  const refuse = (why: string, cause = why) =>
+    forbidden({ group: "policy", resource: "poddisruptionbudget" }, name, why, [
+      { reason: "DisruptionBudget", message: `The disruption budget ${name} does not allow evicting pods currently: ${cause}` },
+    ]);
   if (allowed < 0) throw refuse("pdb disruptions allowed is negative");
   if (Object.keys(disrupted).length > DISRUPTED_PODS_MAX)
-    throw refuse("DisruptedPods map too big - too many evictions not confirmed by PDB controller");
+    throw refuse(
+      "DisruptedPods map too big - too many evictions not confirmed by PDB controller",
+      "too many pending evictions not confirmed by PDB controller",
+    );
   if (allowed === 0) throw blocked(whyBlocked(name, status), 0);
   const now = secondsText(nowMs);
   const next: JsonObject = { ...status, disruptionsAllowed: allowed - 1, disruptedPods: { ...disrupted, [pod.metadata.name ?? ""]: now } };

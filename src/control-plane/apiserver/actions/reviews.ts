@@ -82,7 +82,7 @@ async function tokenReview(x: Exchange, object: KubeObject, { tokens }: ReviewPa
 function checkRules(x: Exchange, object: KubeObject): void {
   const { row } = x.found;
   const errors = row.strategy.validate?.(object) ?? [];
-  if (errors.length > 0) throw invalidObject({ group: row.group, kind: "" }, "", errors);
+  if (errors.length > 0) throw invalidObject({ group: row.group, kind: "" }, "", errors, { hasDistinctCauses: true });
 }
 
 async function accessReview(x: Exchange, object: KubeObject, { authorizers }: ReviewParts): Promise<JsonObject> {

@@ -97,11 +97,20 @@ export async function tokenRequest(x: Exchange, reader: ObjectReader, issuer: Is
   return objectResponse(x, shown, output, 201);
 }
 
+const isWebhookConfiguration = (ref: JsonObject | undefined): boolean =>
+  ref?.["apiVersion"] === "admissionregistration.k8s.io/v1" &&
+  (ref["kind"] === "ValidatingWebhookConfiguration" || ref["kind"] === "MutatingWebhookConfiguration");
+
 function check(x: Exchange, object: KubeObject, spec: JsonObject): void {
   const errors: FieldError[] = [];
   const seconds = Number(spec["expirationSeconds"] ?? SECONDS_DEFAULT);
   if (seconds < SECONDS_MIN) errors.push(invalid("spec.expirationSeconds", seconds, "may not specify a duration less than 10 minutes"));
   if (seconds > SECONDS_MAX) errors.push(invalid("spec.expirationSeconds", seconds, "may not specify a duration larger than 2^32 seconds"));
+  // Attestations belong to tokens for webhook configurations, whose feature gate is off. Kubernetes refuses them instead of dropping them.
+  if (spec["attestations"] !== undefined && !isWebhookConfiguration(spec["boundObjectRef"] as JsonObject | undefined))
+    errors.push(
+      invalid("spec.attestations", spec["attestations"], "attestations may only be specified with a webhook bound object reference"),
+    );
   if (errors.length > 0) throw invalidObject({ group: "authentication.k8s.io", kind: "TokenRequest" }, object.metadata.name ?? "", errors);
   const name = object.metadata.name ?? "";
   if (name !== "" && name !== x.info.name) {
@@ -130,7 +139,8 @@ async function boundObject(
   const bindable = BINDABLE[`${apiVersion}/${kind}`];
   if (!bindable) {
     const type = apiVersion.includes("/") ? apiVersion : `/${apiVersion}`;
-    throw badRequest(`cannot bind token to object of type ${type}, Kind=${kind}`);
+    const why = isWebhookConfiguration(ref) ? " (feature gate APIServerWebhookAuthenticationToken is disabled)" : "";
+    throw badRequest(`cannot bind token to object of type ${type}, Kind=${kind}${why}`);
   }
   const found = await reader.get("", bindable.resource, bindable.namespaced ? x.info.namespace : "", name);
   if (!found) throw notFound({ group: "", resource: bindable.resource }, name);

@@ -101,11 +101,11 @@ function shapeOf(schema: Schema, fieldName: string, scope: Scope): JsonObject {
     case "any":
       return reference(rawType(scope.owner, fieldName), scope);
     case "map": {
-      const shape = { type: "object", additionalProperties: itemOf(schema.values, fieldName, scope) };
+      const shape = { type: "object", additionalProperties: shapeOf(schema.values, fieldName, scope) };
       return schema.atomic ? { ...shape, "x-kubernetes-map-type": "atomic" } : shape;
     }
     case "list": {
-      const array = { type: "array", items: itemOf(schema.items, fieldName, scope) };
+      const array = { type: "array", items: shapeOf(schema.items, fieldName, scope) };
       // What owns a list's items is a fact of a field; lists within maps have none.
       if (scope.fields?.get(fieldName)?.schema !== schema) return array;
       const keys = schema.keys.length > 0 ? { "x-kubernetes-list-map-keys": [...schema.keys] } : {};
@@ -121,14 +121,6 @@ function allowed(scope: Scope, fieldName: string): JsonObject {
 function reference(name: string, scope: Scope): JsonObject {
   scope.refer(name);
   return { $ref: scope.d.dialect === 3 ? `#/components/schemas/${name}` : `#/definitions/${name}` };
-}
-/** Items and values are never pointers: they have a zero. */
-function itemOf(schema: Schema, fieldName: string, scope: Scope): JsonObject {
-  const shape = shapeOf(schema, fieldName, scope);
-  if (scope.d.dialect === 2) return shape;
-  const zero = zeroOf(schema);
-  if (typeof shape["$ref"] === "string") return zero === undefined ? shape : { allOf: [shape], default: zero };
-  return zero === undefined ? shape : { ...shape, default: zero };
 }
 const zeroOf = (schema: Schema): Json | undefined =>
   schema.kind === "object" && schema.name !== "" ? {} : schema.kind === "scalar" ? ZERO_OF[schema.type] : undefined;

@@ -1,3 +1,28 @@
+const FILE_OWNER = "The user ID that owns the file.";
+const DISABLED_FIELD_TEXTS: Readonly<Record<string, string>> = {
+  defaultUser: "The user ID that owns the volume's files, unless an item names another.",
+  "KeyToPath.user": FILE_OWNER,
+  "DownwardAPIVolumeFile.user": FILE_OWNER,
+  "ServiceAccountTokenProjection.user": FILE_OWNER,
+  "ClusterTrustBundleProjection.user": FILE_OWNER,
+  "PodCertificateProjection.user": FILE_OWNER,
+  "EmptyDirVolumeSource.mode": "The permission bits of the volume's directory.",
+  "VolumeMount.bindMountOptions": "Options of the bind mount: noexec, nodev or nosuid.",
+  "HTTPGetAction.protocol": "The HTTP version of the request.",
+  "GRPCAction.mode": "Whether the probe connects with TLS.",
+  "PodSpec.evictionResponders": "The controllers that take part in a graceful eviction of the pod.",
+  "PodStatus.volumeHealth": "The health of the pod's volumes, as their CSI drivers report it.",
+  "PersistentVolumeClaimStatus.healthStatus": "The health of the volume, as its CSI driver reports it.",
+  "CSINodeStatus.storageHealth": "The health of each driver's storage, as seen from this node.",
+  "NodeSpec.podPreemptionPolicy": "Limits preemption for in-place resizes on this node.",
+  "JobSpec.scheduling": "How the Job's pods are scheduled as a group.",
+  "Device.nodeAllocatableResources": "How much of the node's own resources an allocation of this device uses.",
+  "DeviceCounterConsumption.compatibilityGroups": "Devices that share a counter set can be allocated together only if they share a group.",
+  derivedAttributes: "Attributes that CEL expressions compute for each device, for use in constraints.",
+  skipNodeOperations: "The calls to the driver that the kubelet leaves out for these devices.",
+  "ResourceSliceSpec.partitionTypeAttribute": "The attribute that names each device's type of partition.",
+};
+
 /** What fields mean, by name where the name says the same everywhere, by "Type.name" where it does not. */
 export const FIELD_TEXTS: Readonly<Record<string, string>> = {
   apiVersion: "Group and version of the kind: v1, apps/v1.",
@@ -13,6 +38,16 @@ export const FIELD_TEXTS: Readonly<Record<string, string>> = {
   lastUpdateTime: "When the condition was last written.",
   reason: "Why, in one word for programs.",
   message: "Why, in a sentence for people.",
+
+  "RollingUpdateStatefulSetStrategy.maxUnavailable":
+    "How many pods may be unavailable during a rolling update, as a number or a percentage. The default is 1.",
+  "CSIDriverSpec.preventPodSchedulingIfMissing": "If true, pods with volumes of this driver are not scheduled to nodes that lack it.",
+  "NodeSystemInfo.runningInUserNamespace": "Whether the node's components run in a user namespace.",
+  "TokenRequestSpec.attestations":
+    "Claims for a token that is bound to a webhook configuration. Its feature gate is off, so it is refused.",
+  ...Object.fromEntries(
+    Object.entries(DISABLED_FIELD_TEXTS).map(([field, text]) => [field, `${text} Its feature gate is off, so it is dropped.`]),
+  ),
 
   "ObjectMeta.name": "Unique in its namespace for its kind. Cannot be changed.",
   "ObjectMeta.generateName": "A prefix: the server adds five characters to make a name that is not taken.",

@@ -4,6 +4,7 @@ import { pushAll } from "../../../lib/base/index.ts";
 import { releaseOfRow, type Strategy } from "../resources/index.ts";
 import {
   dnsSubdomainErrors,
+  enforceDeclarativeRules,
   finalizerNameErrors,
   metaErrors,
   metaUpdateErrors,
@@ -17,7 +18,7 @@ import type { Target, Writer } from "./types.ts";
 /** Refuses what is invalid, warns, and gives the rest its canonical form. Changes `object`. */
 export function checkNew(target: Target, object: KubeObject, writer: Writer): void {
   const { strategy } = target.row;
-  refuse(target, object, newErrors(target, object));
+  refuse(target, object, withDeclarativeErrors(target, newErrors(target, object), object));
   for (const text of strategy.warnings?.(object, undefined, { release: releaseOfRow(target.row) }) ?? []) writer.warn(text);
   strategy.canonicalize?.(object);
 }
@@ -25,12 +26,22 @@ export function checkNew(target: Target, object: KubeObject, writer: Writer): vo
 /** The same for a change; what the field managers did not change keeps its time. */
 export function checkChanged(target: Target, object: KubeObject, old: KubeObject, writer: Writer): void {
   const strategy: Strategy = target.part?.strategy ?? target.row.strategy;
-  refuse(target, object, changeErrors(target, strategy, { object, old, writer }));
+  const errors = changeErrors(target, strategy, { object, old, writer });
+  refuse(target, object, withDeclarativeErrors(target, errors, object, old));
   for (const text of strategy.warnings?.(object, old, { release: releaseOfRow(target.row) }) ?? []) writer.warn(text);
   strategy.canonicalize?.(object);
   const { managedFields } = object.metadata;
   if (managedFields !== undefined && areCommonOwners(managedFields)) keepText(managedFields as Json[]);
   object.metadata = withFormerTimes(object, old).metadata;
+}
+
+function withDeclarativeErrors(
+  { row }: Target,
+  errors: readonly FieldError[],
+  object: KubeObject,
+  old?: KubeObject,
+): readonly FieldError[] {
+  return row.custom !== undefined || row.stored === undefined ? errors : enforceDeclarativeRules(row.stored.schema(), errors, object, old);
 }
 
 /** The kind's own rules with its own rules of a name; only where these find nothing, what holds for every object. */

@@ -8,7 +8,7 @@ import {
   type ObjectMeta,
   setKey,
 } from "../../../kube/meta/index.ts";
-import { decodeStoredJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.ts";
+import { applyDefaults, decodeStoredJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.ts";
 import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.ts";
 import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
 import type { Abortable, ResourceRow, ServedVersion, StoredAs } from "../resources/index.ts";
@@ -29,6 +29,13 @@ import { joinedJson } from "./joined-text.ts";
 import { readOther } from "./other-versions.ts";
 import type { Target, Writer } from "./types.ts";
 
+/**
+ * Objects of these kinds may have the mark `COMPLETE` and yet lack something, because an earlier release stored them: a default, or a
+ * CSINode's empty status. They are completed whenever they are read, and their stored bytes are never served as they are.
+ */
+const COMPLETED_ON_READING: ReadonlySet<string> = new Set(["StatefulSet", "CSIDriver", "CSINode"]);
+const isCompletedOnReading = (row: ResourceRow): boolean => row.custom === undefined && COMPLETED_ON_READING.has(row.kind);
+
 /** Bytes of the store to and from objects of the stored version. */
 class StoredObjects {
   readonly #schema: () => KindSchema;
@@ -37,17 +44,19 @@ class StoredObjects {
   /** Only of a kind with a conversion webhook. */
   readonly #converted: ConvertedObjects | undefined;
   readonly decode: DecodeStored;
-  constructor({ custom, stored, versions, strategy }: ResourceRow) {
+  constructor(row: ResourceRow) {
+    const { custom, stored, versions, strategy } = row;
     this.#schema = stored?.schema ?? (versions[0] as ServedVersion).schema;
     this.#convert = stored?.convert;
     this.#text = strategy.alike === undefined ? encodeJson : joinedJson;
     const asked = stored?.convert?.asked;
     this.#converted = asked && new ConvertedObjects(asked, parseStored);
+    const finish = isCompletedOnReading(row) ? (object: KubeObject) => this.#addNewDefaults(object) : (object: KubeObject) => object;
     // Custom kinds have their defaults in schemas that change: what reads them applies those each time.
     this.decode =
       custom === undefined
-        ? Object.assign((value: Bytes) => this.#decodeBuiltin(value), {
-            fromText: decodeStoredJson,
+        ? Object.assign((value: Bytes) => finish(this.#decodeBuiltin(value)), {
+            fromText: (text: string) => finish(decodeStoredJson(text)),
             complete: (object: KubeObject) => this.#complete(object),
           })
         : (value) => this.#decodeCustom(value);
@@ -56,6 +65,10 @@ class StoredObjects {
     if (isComplete(value)) return parseStored(value);
     if (formatOf(value) === "encrypted") throw unreadable(value);
     return readOther(value, this.#schema());
+  }
+  #addNewDefaults(object: KubeObject): KubeObject {
+    this.complete(applyDefaults(this.#schema(), object));
+    return object;
   }
   /** What is not stored as it would be written today, as it would be. */
   #complete(object: KubeObject): Bytes {
@@ -221,4 +234,4 @@ export function toStored(row: ResourceRow, version: ServedVersion, object: KubeO
 }
 /** The stored version's bytes can be handed out as they are. */
 export const canServeStoredBytes = (row: ResourceRow, version: ServedVersion): boolean =>
-  !version.conversion && row.stored?.convert === undefined && isStored(row, version);
+  !version.conversion && row.stored?.convert === undefined && isStored(row, version) && !isCompletedOnReading(row);

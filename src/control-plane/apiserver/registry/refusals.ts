@@ -20,8 +20,12 @@ export const storedKind = (target: Target, object: KubeObject) => ({
   group: parseApiVersion(object.apiVersion)?.group ?? target.row.group,
   kind: target.row.kind,
 });
+/** Kubernetes removes repeated causes when it merges them with those of declarative rules, which these groups and custom kinds lack. */
+const GROUPS_WITH_REPEATED_CAUSES = ["apiextensions.k8s.io", "apiregistration.k8s.io"];
 export function refuse(target: Target, object: KubeObject, errors: readonly FieldError[]): void {
-  if (errors.length > 0) throw invalidObject(storedKind(target, object), object.metadata.name ?? "", errors);
+  if (errors.length === 0) return;
+  const hasDistinctCauses = target.row.custom === undefined && !GROUPS_WITH_REPEATED_CAUSES.includes(target.row.group);
+  throw invalidObject(storedKind(target, object), object.metadata.name ?? "", errors, { hasDistinctCauses });
 }
 
 /** The revision that the client sent is a precondition. */

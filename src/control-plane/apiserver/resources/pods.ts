@@ -1,6 +1,7 @@
 import { isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
 import { qosClass } from "../validation/index.ts";
 import { appArmorFromAnnotations, keepObservedGenerations, mergeLabelKeys } from "./pod-fields.ts";
+import { defaultPodLevelResources } from "./pod-resources.ts";
 import { at } from "./row.ts";
 import { keep, keepMeta, META_OF_STATUS, objectsIn, part, spec, status } from "./strategies.ts";
 import type { DeleteOptions, Grace, Strategy } from "./types.ts";
@@ -38,6 +39,7 @@ export const podStrategy: Strategy = {
   grace: podGrace,
   prepareForCreate: (object, context) => {
     const pod = spec(object);
+    defaultPodLevelResources(pod);
     object["status"] = { phase: "Pending", qosClass: qosClass(pod) };
     if (gates(object).length > 0)
       (object["status"] as JsonObject)["conditions"] = [{ ...GATED_CONDITION, lastTransitionTime: secondsText(context.nowMs) }];
@@ -46,8 +48,14 @@ export const podStrategy: Strategy = {
   },
   prepareForUpdate: (object, old) => {
     keep(object, old, "status");
+    // A client that predates pod-level resources omits them.
+    const { resources } = spec(old);
+    if (resources !== undefined && spec(object)["resources"] === undefined) object["spec"] = { ...spec(object), resources };
   },
 };
+
+/** A status update that omits these fields keeps them, because a client that predates DRA would erase them. */
+const CLAIM_STATUS_FIELDS = ["resourceClaimStatuses", "extendedResourceClaimStatus", "nodeAllocatableResourceClaimStatuses"];
 
 export const podStatus = {
   ...status({
@@ -58,6 +66,10 @@ export const podStatus = {
       if (!isObject(now as Json)) return;
       const was = at(old, "status", "qosClass");
       if (!(now as JsonObject)["qosClass"] && typeof was === "string") (now as JsonObject)["qosClass"] = was;
+      for (const field of CLAIM_STATUS_FIELDS) {
+        const stored = at(old, "status", field);
+        if (stored !== undefined) (now as JsonObject)[field] ??= stored as Json;
+      }
       keepObservedGenerations(now as JsonObject, isObject(old["status"] as Json) ? (old["status"] as JsonObject) : {});
     },
   }),
@@ -88,7 +100,8 @@ export const podResize = part("resize", {
     // If the number of containers changed, keep it: validation then reports the error.
     if (RESIZED.some((l) => objectsIn(now, l).length !== objectsIn(was, l).length)) return;
     const merged = RESIZED.map((l) => [l, resized(objectsIn(now, l), objectsIn(was, l), was[l])] as const);
-    onlySpec(object, old, { resources: now["resources"] as Json, ...Object.fromEntries(merged) });
+    onlySpec(object, old, { resources: (now["resources"] ?? was["resources"]) as Json, ...Object.fromEntries(merged) });
+    defaultPodLevelResources(spec(object));
   },
 });
 /** Returns the old containers with the new resources; renamed containers are reported by validation. */

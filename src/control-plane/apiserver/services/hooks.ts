@@ -40,11 +40,7 @@ class Taken implements Reservation {
 /**
  * Allocates cluster IPs and node ports of services before the object is validated, and releases them if it is not written or is deleted.
  */
-export function serviceHooks(
-  claims: Claims,
-  ranges: () => Promise<readonly ServiceRange[]>,
-  removeEndpoints: (service: KubeObject) => Promise<void> = async () => {},
-): RowHooks {
+export function serviceHooks(claims: Claims, ranges: () => Promise<readonly ServiceRange[]>): RowHooks {
   const guarded = async (taken: Taken, work: () => Promise<void>): Promise<Reservation> => {
     try {
       await work();
@@ -68,7 +64,6 @@ export function serviceHooks(
       });
     },
     afterDelete: async (object) => {
-      await removeEndpoints(object);
       const held = heldBy(specOf(object));
       await Promise.all([...held.ips.map((ip) => claims.releaseIp(ip)), ...held.ports.map((port) => claims.releasePort(port))]);
     },

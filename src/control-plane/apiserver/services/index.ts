@@ -1,5 +1,4 @@
 export { AddressKeeper } from "./address-keeper.ts";
 export { Claims } from "./claims.ts";
-export { endpointsRemover } from "./endpoints.ts";
 export { serviceHooks } from "./hooks.ts";
 export { apiAddressIn, clusterRanges, type PortRange } from "./ranges.ts";

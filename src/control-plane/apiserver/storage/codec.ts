@@ -22,7 +22,7 @@ export const encryptedBy = (value: Bytes): string | undefined => ENCRYPTED.exec(
 /**
  * Ends the JSON of objects that have today's fields and defaults: they are handed out as they are. Others were written by Kubernetes, or by a
  * release that had fewer defaults. The mark must not change: a master of the previous release would decode the objects of the next one, and
- * drop the fields that it does not know. A release with a new default must therefore add it to marked objects of that kind by itself.
+ * drop the fields that it does not know. A kind with a new default is therefore listed in `COMPLETED_ON_READING` (registry/objects.ts).
  */
 export const COMPLETE = " ";
 export const isComplete = (value: Bytes): boolean => value[0] === 0x7b && value[value.length - 1] === 0x20;

@@ -4,6 +4,7 @@ import { lookupAll } from "../../../lib/host/lookup/index.ts";
 import { hollowText, isHollowPod, type ObjectReader } from "../resources/index.ts";
 import { unnamed } from "./errors.ts";
 import { KUBELET_PORT } from "./limits.ts";
+import type { StreamParts } from "./parts.ts";
 
 /** What is read of pods, nodes, services and endpoints. Objects in the store are checked: what must be there is. */
 interface Container {
@@ -30,14 +31,14 @@ interface NodeView {
 interface ServiceView {
   readonly spec: { readonly ports?: readonly { readonly name?: string; readonly port: number }[] };
 }
-interface EndpointsView {
-  readonly subsets?: readonly {
-    readonly addresses?: readonly EndpointAddress[];
-    readonly ports?: readonly { readonly name?: string; readonly port: number }[];
-  }[];
+interface EndpointSliceView {
+  readonly addressType: string;
+  readonly endpoints?: readonly Endpoint[] | null;
+  readonly ports?: readonly { readonly name?: string; readonly port?: number }[] | null;
 }
-interface EndpointAddress {
-  readonly ip: string;
+interface Endpoint {
+  readonly addresses: readonly string[];
+  readonly conditions?: { readonly ready?: boolean };
   readonly targetRef?: { readonly namespace?: string; readonly name?: string };
 }
 
@@ -176,27 +177,37 @@ async function checkHost(host: string): Promise<void> {
   if (!found.every((a) => isGlobalUnicast(a.address))) throw badRequest("address not allowed");
 }
 
-/** One of the endpoints that are pods of this namespace. `pick`: below n, evenly. */
-export async function serviceProxyPlace(reader: ObjectReader, namespace: string, id: string, pick: (n: number) => number): Promise<Place> {
+type ServiceProxyParts = Pick<StreamParts, "reader" | "pick" | "serviceCidrs">;
+/** Picks a ready endpoint of the Service's EndpointSlices that is a pod of this namespace. */
+export async function serviceProxyPlace(parts: ServiceProxyParts, namespace: string, id: string): Promise<Place> {
+  const { reader, pick } = parts;
   const { scheme, name, port } = named(id, "service");
   const portName = /^[+-]?\d+$/.test(port) ? await portNameOf(reader, namespace, name, Number(port)) : port;
-  const endpoints = await read<EndpointsView>(reader, "endpoints", namespace, name);
-  if (endpoints === undefined) throw notFound({ group: "", resource: "endpoints" }, name);
-  const subsets = endpoints.subsets ?? [];
-  let hollow = 0;
-  if (subsets.length === 0) throw failure("ServiceUnavailable", `no endpoints available for service ${JSON.stringify(name)}`);
-  for (const subset of turned(subsets, pick)) {
-    const at = subset.ports?.find((p) => (p.name ?? "") === portName);
-    if (at === undefined) continue;
-    for (const address of turned(subset.addresses ?? [], pick)) {
-      const pod = await podAt(reader, namespace, address);
+  let hasHollowPods = false;
+  for (const slice of await listSlices(parts, namespace, name)) {
+    const targetPort = slice.ports?.find((p) => p.name === portName)?.port;
+    if (targetPort === undefined) continue;
+    for (const endpoint of rotate(slice.endpoints ?? [], pick)) {
+      const pod = endpoint.conditions?.ready === false ? undefined : await podAt(reader, namespace, endpoint);
       if (pod === undefined) continue;
-      if (!(await isHollowPod(reader, pod))) return { scheme: schemeOf(scheme), host: address.ip, port: at.port };
-      hollow++;
+      if (!(await isHollowPod(reader, pod))) return { scheme: schemeOf(scheme), host: endpoint.addresses[0] ?? "", port: targetPort };
+      hasHollowPods = true;
     }
   }
-  if (hollow > 0) throw failure("ServiceUnavailable", hollowText(`what is behind service ${JSON.stringify(name)}`));
-  throw failure("ServiceUnavailable", `no endpoints available for service ${JSON.stringify(id)}`);
+  if (hasHollowPods) throw failure("ServiceUnavailable", hollowText(`what is behind service ${JSON.stringify(name)}`));
+  throw failure("ServiceUnavailable", `no endpoints available for service ${JSON.stringify(name)}`);
+}
+/** Lists the Service's slices from a random start, with those of the primary IP family first. */
+async function listSlices(
+  { reader, pick, serviceCidrs }: ServiceProxyParts,
+  namespace: string,
+  name: string,
+): Promise<readonly EndpointSliceView[]> {
+  const all = await reader.list("discovery.k8s.io", "endpointslices", namespace);
+  const own = all.filter(({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === name) as unknown as EndpointSliceView[];
+  const primary = serviceCidrs?.[0]?.includes(":") ? "IPv6" : "IPv4";
+  const [preferred, others] = [true, false].map((isPrimary) => own.filter(({ addressType }) => (addressType === primary) === isPrimary));
+  return [...rotate(preferred ?? [], pick), ...rotate(others ?? [], pick)];
 }
 async function portNameOf(reader: ObjectReader, namespace: string, name: string, port: number): Promise<string> {
   const service = await read<ServiceView>(reader, "services", namespace, name);
@@ -206,13 +217,13 @@ async function portNameOf(reader: ObjectReader, namespace: string, name: string,
   return found.name ?? "";
 }
 /** The pod of this namespace that an endpoint names, if it has that address. */
-async function podAt(reader: ObjectReader, namespace: string, { ip, targetRef }: EndpointAddress): Promise<PodView | undefined> {
+async function podAt(reader: ObjectReader, namespace: string, { addresses: [ip], targetRef }: Endpoint): Promise<PodView | undefined> {
   if (targetRef === undefined || targetRef.namespace !== namespace) return undefined;
   const pod = await read<PodView>(reader, "pods", namespace, targetRef.name ?? "");
   return (pod?.status?.podIPs ?? []).some((p) => p.ip === ip) ? pod : undefined;
 }
-/** The same ones, from another beginning. */
-function turned<T>(all: readonly T[], pick: (n: number) => number): readonly T[] {
+/** Returns the same items from a random start. */
+function rotate<T>(all: readonly T[], pick: (n: number) => number): readonly T[] {
   const from = all.length === 0 ? 0 : pick(all.length);
   return [...all.slice(from), ...all.slice(0, from)];
 }

@@ -32,9 +32,10 @@ export async function proxyAction(x: Exchange, parts: StreamParts): Promise<ApiR
   return passedBack(sent.response, request, place, asked.prefix);
 }
 
-function placeOf({ info }: Exchange, { reader, pick }: StreamParts): Promise<Place> {
+function placeOf({ info }: Exchange, parts: StreamParts): Promise<Place> {
+  const { reader } = parts;
   if (info.resource === "pods") return podProxyPlace(reader, info.namespace, info.name);
-  if (info.resource === "services") return serviceProxyPlace(reader, info.namespace, info.name, pick);
+  if (info.resource === "services") return serviceProxyPlace(parts, info.namespace, info.name);
   return nodeProxyPlace(reader, info.name);
 }
 

@@ -24,9 +24,11 @@ export { serviceErrors as webhookServiceErrors, urlErrors as webhookUrlErrors } 
 export { readStub, STUB_PATH } from "./certificates/pod-certificate-request.ts";
 export { podCertificateStatusErrors } from "./certificates/pod-certificate-status.ts";
 export { clusterIpErrors } from "./core/service-ips.ts";
+export { enforceDeclarativeRules } from "./declarative/enforce.ts";
 export { dns1035Label as dns1035LabelErrors } from "./formats/names.ts";
 export { finalizerNameErrors, metaErrors, metaUpdateErrors, nameErrors } from "./meta.ts";
 export { appArmorField, appArmorKey } from "./pods/annotations.ts";
+export { boundMetadataErrors } from "./pods/parts.ts";
 export { qosClass } from "./pods/qos.ts";
 export { annotationErrors, labelErrors } from "./shared/labels.ts";
 export type { KindRules } from "./types.ts";

@@ -16,7 +16,7 @@ import { pushAll } from "../../../lib/base/index.ts";
 import { byteLength } from "./formats/text.ts";
 import { MANAGER_BYTES_MAX, SUBRESOURCE_BYTES_MAX } from "./limits.ts";
 import { annotationErrors, labelErrors } from "./shared/labels.ts";
-import { type Errors, immutable, NONE, nonNegative } from "./shared/rules.ts";
+import { type Errors, immutable, NONE, nonNegative, oneOf } from "./shared/rules.ts";
 
 export interface MetaRules {
   readonly namespaced: boolean;
@@ -28,6 +28,7 @@ export interface MetaRules {
 }
 type UpdateRules = Pick<MetaRules, "path" | "standardFinalizers">;
 
+const NOT_EMPTY = "must not be empty";
 const ORPHAN = "orphan";
 const FOREGROUND = "foregroundDeletion";
 const STANDARD_FINALIZERS = ["kubernetes", ORPHAN, FOREGROUND];
@@ -67,6 +68,7 @@ export function metaUpdateErrors(meta: ObjectMeta, old: ObjectMeta, rules: Updat
     errors.push(forbiddenField(`${path}.finalizers`, why));
   }
   if (!meta.resourceVersion) errors.push(invalid(`${path}.resourceVersion`, "", "must be specified for an update"));
+  pushAll(errors, nonNegative(`${path}.generation`, meta.generation));
   if ((meta.generation ?? 0) < (old.generation ?? 0))
     errors.push(invalid(`${path}.generation`, meta.generation ?? 0, "must not be decremented"));
   for (const field of ["name", "namespace", "uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"] as const) {
@@ -96,8 +98,8 @@ const sharedErrors = (meta: ObjectMeta, path: string, rules: UpdateRules): Error
 function ownerErrors(owners: readonly OwnerReference[], path: string): Errors {
   const errors: FieldError[] = [];
   let controller = "";
-  for (const owner of owners) {
-    pushAll(errors, oneOwnerErrors(owner, path));
+  for (const [i, owner] of owners.entries()) {
+    pushAll(errors, oneOwnerErrors(owner, `${path}[${i}]`));
     if (owner.controller !== true) continue;
     const name = `${owner.kind}/${owner.name}`;
     const why = `Only one reference can have Controller set to true. Found "true" in references for ${controller} and ${name}`;
@@ -108,11 +110,10 @@ function ownerErrors(owners: readonly OwnerReference[], path: string): Errors {
 }
 function oneOwnerErrors(owner: OwnerReference, path: string): Errors {
   const errors: FieldError[] = [];
-  // What cannot be parsed has no version.
-  const version = parseApiVersion(owner.apiVersion ?? "")?.version ?? "";
-  if (version === "") errors.push(invalid(`${path}.apiVersion`, owner.apiVersion ?? "", "version must not be empty"));
-  for (const field of ["kind", "name", "uid"] as const)
-    if (!owner[field]) errors.push(invalid(`${path}.${field}`, "", "must not be empty"));
+  if (!owner.apiVersion) errors.push(required(`${path}.apiVersion`, NOT_EMPTY));
+  else if (!parseApiVersion(owner.apiVersion)?.version)
+    errors.push(invalid(`${path}.apiVersion`, owner.apiVersion, "must be <group>/<version> or <version>"));
+  for (const field of ["kind", "name", "uid"] as const) if (!owner[field]) errors.push(required(`${path}.${field}`, NOT_EMPTY));
   if (owner.apiVersion === "v1" && owner.kind === "Event")
     errors.push(invalid(path, owner as Json, "/v1, Kind=Event is disallowed from being an owner"));
   return errors;
@@ -148,7 +149,8 @@ function managedErrors(entries: readonly ManagedFieldsEntry[], path: string): Er
     const at = `${path}[${i}]`;
     const errors: FieldError[] = [];
     const operation = entry.operation ?? "";
-    if (operation !== "Apply" && operation !== "Update") errors.push(invalid(`${at}.operation`, operation, "must be `Apply` or `Update`"));
+    if (operation === "") errors.push(required(`${at}.operation`, NOT_EMPTY));
+    else pushAll(errors, oneOf(`${at}.operation`, operation, ["Apply", "Update"]));
     if (entry.fieldsType && entry.fieldsType !== "FieldsV1")
       errors.push(invalid(`${at}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
     pushAll(errors, managerErrors(entry.manager ?? "", `${at}.manager`));

@@ -1,7 +1,8 @@
 import { formatQuantity, isObject, type Json, type JsonObject, parseQuantity, roundQuantityUp } from "../../meta/index.ts";
 import { type BuiltinField, BuiltinSchema } from "../build.ts";
+import { releaseOfKind } from "../kinds.ts";
 import type { KindSchema, Schema } from "../types.ts";
-import type { Row, Rows } from "./rows.ts";
+import { both, type GatedRow, type Row, type Rows } from "./rows.ts";
 
 /** The work to do on values of a schema; undefined for most, so that types without rules are never visited. */
 type Plan = ObjectPlan | { readonly kind: "each"; readonly plan: Plan } | { readonly kind: "amounts" };
@@ -25,6 +26,7 @@ interface KindPlan {
 export class RowEngine {
   readonly #types: ReadonlyMap<string, Row>;
   readonly #kinds: ReadonlyMap<string, Row>;
+  readonly #gated: ReadonlyMap<string, GatedRow>;
   readonly #amounts: boolean;
   readonly #plans = new Map<BuiltinSchema, Plan | undefined>();
   readonly #byKind = new WeakMap<KindSchema, KindPlan>();
@@ -32,6 +34,7 @@ export class RowEngine {
   constructor(rows: readonly Rows[], options: { readonly amounts: boolean }) {
     this.#types = new Map(rows.flatMap((r) => Object.entries(r.types)));
     this.#kinds = new Map(rows.flatMap((r) => Object.entries(r.kinds)));
+    this.#gated = new Map(rows.flatMap((r) => Object.entries(r.gated ?? {})));
     this.#amounts = options.amounts;
   }
 
@@ -47,8 +50,10 @@ export class RowEngine {
     if (known !== undefined) return known;
     const { group, version, kind: name } = kind.gvk;
     const spec = kind.root.fields.get("spec")?.schema;
+    const key = `${group === "" ? version : `${group}/${version}`} ${name}`;
+    const [own, gated] = [this.#kinds.get(key), this.#gated.get(key)];
     const made = {
-      row: this.#kinds.get(`${group === "" ? version : `${group}/${version}`} ${name}`),
+      row: gated !== undefined && releaseOfKind(kind).isOn(gated.gate) ? both(...(own === undefined ? [] : [own]), gated.row) : own,
       plan: this.#planOf(kind.root),
       spec: spec instanceof BuiltinSchema ? spec : undefined,
     };
@@ -148,10 +153,4 @@ function roundUp(list: JsonObject): JsonObject {
     if (typeof text === "string" && /[nue.]/.test(text)) list[name] = formatQuantity(roundQuantityUp(parseQuantity(text), MILLI));
   }
   return list;
-}
-
-interface KindPlan {
-  readonly row: Row | undefined;
-  readonly plan: Plan | undefined;
-  readonly spec: BuiltinSchema | undefined;
 }

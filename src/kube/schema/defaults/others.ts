@@ -127,6 +127,9 @@ const csiDriver: Row = (spec: JsonObject) => {
 };
 
 const REST: Rows = {
+  gated: {
+    "storage.k8s.io/v1 CSIDriver": { gate: "VolumeLimitScaling", row: inside("spec", pointers({ preventPodSchedulingIfMissing: false })) },
+  },
   kinds: {
     "storage.k8s.io/v1 StorageClass": pointers({ reclaimPolicy: "Delete", volumeBindingMode: "Immediate" }),
     "storage.k8s.io/v1 CSIDriver": inside("spec", csiDriver),

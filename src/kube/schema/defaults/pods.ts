@@ -1,6 +1,5 @@
 import type { JsonObject } from "../../meta/index.ts";
 import { pullPolicyOf } from "./image.ts";
-import { fillPodLevelResources } from "./pod-resources.ts";
 import { child, childOrNew, empty, isAbsent, isZeroOrAbsent, objects, pointers, type Row, type Rows, values } from "./rows.ts";
 
 const text = (o: JsonObject, field: string): string => {
@@ -39,10 +38,8 @@ const pod: Row = (o) => {
   const spec = child(o, "spec");
   if (spec === undefined) return;
   limitsAsRequests(spec);
-  fillPodLevelResources(spec);
   if (isAbsent(spec["enableServiceLinks"])) spec["enableServiceLinks"] = true;
   if (spec["hostNetwork"] === true) hostPorts(spec);
-  // Kubernetes' internal form cannot hold a negative grace.
   const grace = spec["terminationGracePeriodSeconds"];
   if (typeof grace === "number" && grace < 0) spec["terminationGracePeriodSeconds"] = 1;
 };

@@ -1,14 +1,20 @@
-import { isObject, type Json, type JsonObject } from "../../meta/index.ts";
+import { type FeatureGate, isObject, type Json, type JsonObject } from "../../meta/index.ts";
 
 /**
  * A defaulting rule: fills in one object of its type, in place. It runs before the rules for nested objects. `now`: RFC 3339, or undefined
  * where the current time must not be used.
  */
 export type Row = (o: JsonObject, now?: string) => void;
+export interface GatedRow {
+  readonly gate: FeatureGate;
+  readonly row: Row;
+}
 /** By a type's OpenAPI name without "io.k8s.api." ("core.v1.PodSpec"); by a kind's apiVersion and kind ("v1 Pod"). */
 export interface Rows {
   readonly types: Readonly<Record<string, Row>>;
   readonly kinds: Readonly<Record<string, Row>>;
+  /** These rules run after the kind's own, and only if the served release has their gate on. */
+  readonly gated?: Readonly<Record<string, GatedRow>>;
 }
 
 /** null stands where a nil pointer is printed. */

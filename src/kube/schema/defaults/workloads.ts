@@ -23,6 +23,11 @@ const statefulSet: Row = (spec) => {
   pointers({ replicas: 1, revisionHistoryLimit: 10 })(spec);
 };
 
+const statefulSetMaxUnavailable: Row = (spec) => {
+  const strategy = child(spec, "updateStrategy");
+  if (strategy?.["type"] === "RollingUpdate") inside("rollingUpdate", pointers({ maxUnavailable: 1 }))(strategy);
+};
+
 /** The kind alone: a CronJob's template of one has none of this. */
 const job: Row = (o) => {
   const had = child(child(o, "metadata"), "labels");
@@ -92,5 +97,6 @@ export const WORKLOADS: Rows = {
     "autoscaling/v2 HorizontalPodAutoscaler": inside("spec", autoscaler),
     "autoscaling/v1 HorizontalPodAutoscaler": autoscalerV1,
   },
+  gated: { "apps/v1 StatefulSet": { gate: "MaxUnavailableStatefulSet", row: inside("spec", statefulSetMaxUnavailable) } },
   types: { "batch.v1.PodFailurePolicyOnPodConditionsPattern": values({ status: "True" }) },
 };

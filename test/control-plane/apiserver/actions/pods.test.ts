@@ -38,10 +38,17 @@ const bind = (name: string, metadata: JsonObject, target: JsonObject = { name: "
   post(path, { kind: "Binding", metadata, target });
 
 describe("a Binding", () => {
+  test("to a name that no node can have is refused", async () => {
+    const { name = "" } = (await pod()).metadata;
+    await expect(bind(name, { name }, { name: "Node_1" })).rejects.toThrow('target.name: Invalid value: "Node_1"');
+  });
   test.each([
     ["without the pod's name", () => ({}), 400],
     ["with another pod's name", () => ({ name: "other" }), 400],
     ["of a pod that was replaced", () => ({ name: "", uid: "another" }), 409],
+    ["with an invalid label", () => ({ name: "", labels: { a: "not a value" } }), 422],
+    ["with an invalid annotation", () => ({ name: "", annotations: { "not a key": "" } }), 422],
+    ["that makes a mirror pod", () => ({ name: "", annotations: { "kubernetes.io/config.mirror": "x" } }), 422],
     ["of an older revision", () => ({ name: "", resourceVersion: "1" }), 409],
   ])("%s is refused", async (_what, metadataOf: () => JsonObject, code) => {
     const { name = "" } = (await pod()).metadata;

@@ -1,9 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { COMPLETE } from "../../../../src/control-plane/apiserver/storage/index.ts";
 import { RESOURCES, resource } from "../../../../src/kube/api/index.ts";
 import { fromKubeconfig, httpsTransport, RestClient } from "../../../../src/kube/client/index.ts";
-import { type KubeObject, parseApiVersion } from "../../../../src/kube/meta/index.ts";
-import { encodeProtobuf, kindSchema } from "../../../../src/kube/schema/index.ts";
+import { type KubeObject, PREVIOUS_RELEASE, parseApiVersion } from "../../../../src/kube/meta/index.ts";
+import { applyDefaults, decodeJson, encodeProtobuf, kindInRelease, kindSchema } from "../../../../src/kube/schema/index.ts";
 import { utf8 } from "../../../../src/lib/base/index.ts";
 import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
 import { putRequest } from "../../../../src/store/etcd/api/index.ts";
@@ -260,5 +261,40 @@ test.each(Object.entries(FORMS))(
       apiVersion: "apiextensions.k8s.io/v1",
       spec: { versions: [{ name: "v1", additionalPrinterColumns: [{ jsonPath: ".spec.size" }] }] },
     });
+  },
+);
+
+test.each([
+  {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    of: RESOURCES.statefulSets,
+    sent: { spec: { selector: { matchLabels: { app: "a" } }, template } },
+    added: { spec: { updateStrategy: { rollingUpdate: { maxUnavailable: 1 } } } },
+  },
+  {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "CSIDriver",
+    of: RESOURCES.csiDrivers,
+    sent: { spec: {} },
+    added: { spec: { preventPodSchedulingIfMissing: false } },
+  },
+  { apiVersion: "storage.k8s.io/v1", kind: "CSINode", of: RESOURCES.csiNodes, sent: { spec: { drivers: [] } }, added: { status: {} } },
+])(
+  "a $kind with the previous release's mark gets what it lacks, and keeps its generation",
+  async ({ apiVersion, kind, of, sent, added }) => {
+    const name = `o-${++names}`;
+    const namespace = of.namespaced ? "default" : undefined;
+    const schema = kindInRelease(kindSchema(of) ?? expect.unreachable(), PREVIOUS_RELEASE);
+    const text = JSON.stringify({ kind, apiVersion, metadata: { ...metadataOf(name), namespace, generation: 1 }, ...sent });
+    const { status, ...stored } = applyDefaults(schema, decodeJson(text, schema, { fieldValidation: "strict" }).object);
+    const previous = kind === "CSINode" ? stored : { ...stored, status };
+    expect(previous).not.toMatchObject(added);
+    await store({ at: `${kind.toLowerCase()}s${namespace ? "/default" : ""}` }, utf8(JSON.stringify(previous) + COMPLETE), name);
+    const objects = client.resource<Thing>(of, namespace);
+    const read = await until("it is served", () => objects.get(name));
+    expect(read).toMatchObject(added);
+    expect((await objects.listAll()).items.find((o) => o.metadata.name === name)).toMatchObject(added);
+    expect((await objects.update(read)).metadata.generation).toBe(1);
   },
 );

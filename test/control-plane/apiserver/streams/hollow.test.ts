@@ -23,6 +23,12 @@ const pod = (nodeName: string, ip: string, more = {}) => ({
   status: { podIPs: [{ ip }], ...more },
 });
 const ref = (name: string) => ({ targetRef: { namespace: "d", name } });
+const slice = (service: string, ips: Readonly<Record<string, string>>) => ({
+  metadata: { labels: { "kubernetes.io/service-name": service } },
+  addressType: "IPv4",
+  endpoints: Object.entries(ips).map(([name, ip]) => ({ addresses: [ip], ...ref(name) })),
+  ports: [{ name: "", port: 80 }],
+});
 const all = reader({
   "nodes//hollow": node("hollow://1"),
   "nodes//lost": node("hollow://1", "lost"),
@@ -31,18 +37,8 @@ const all = reader({
   "pods/d/orphan": pod("gone", "10.200.0.22", { containerStatuses: [{ containerID: "hollow://c" }] }),
   "pods/d/real": pod("real", "10.200.0.23"),
   "services/d/s": { spec: { ports: [{ port: 80 }] } },
-  "endpoints/d/s": { subsets: [{ addresses: [{ ip: "10.200.0.21", ...ref("hollow") }], ports: [{ port: 80 }] }] },
-  "endpoints/d/mixed": {
-    subsets: [
-      {
-        addresses: [
-          { ip: "10.200.0.21", ...ref("hollow") },
-          { ip: "10.200.0.23", ...ref("real") },
-        ],
-        ports: [{ port: 80 }],
-      },
-    ],
-  },
+  "endpointslices/d/s": slice("s", { hollow: "10.200.0.21" }),
+  "endpointslices/d/mixed": slice("mixed", { hollow: "10.200.0.21", real: "10.200.0.23" }),
 });
 
 describe("which addresses are made up", () => {
@@ -65,8 +61,10 @@ test("proxies lead to real pods only, and say why not to others", async () => {
   await expect(podProxyPlace(all, "d", "hollow")).rejects.toThrow('pod "hollow" is hollow: hollow pods serve nothing');
   await expect(podProxyPlace(all, "d", "orphan")).rejects.toThrow("hollow pods serve nothing");
   expect(await podProxyPlace(all, "d", "real")).toEqual(place);
-  await expect(serviceProxyPlace(all, "d", "s:80", () => 0)).rejects.toThrow('behind service "s" is hollow: hollow pods serve nothing');
-  for (const first of [0, 1]) expect(await serviceProxyPlace(all, "d", "mixed:", () => first)).toEqual(place);
+  await expect(serviceProxyPlace({ reader: all, pick: () => 0 }, "d", "s:80")).rejects.toThrow(
+    'behind service "s" is hollow: hollow pods serve nothing',
+  );
+  for (const first of [0, 1]) expect(await serviceProxyPlace({ reader: all, pick: (n) => first % n }, "d", "mixed:")).toEqual(place);
   expect(await nodePlace(all, "hollow")).toMatchObject({ host: "localhost" });
   await expect(nodePlace(all, "lost")).rejects.toThrow('node "lost" is hollow and has no endpoint');
 });

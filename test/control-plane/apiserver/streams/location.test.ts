@@ -13,7 +13,8 @@ import { type KubeObject, StatusError } from "../../../../src/kube/meta/index.ts
 
 const reader = (objects: Readonly<Record<string, object>>): ObjectReader => ({
   get: async (_group, resource, namespace, name) => objects[`${resource}/${namespace}/${name}`] as KubeObject | undefined,
-  list: async () => [],
+  list: async (_group, resource, namespace) =>
+    Object.entries(objects).flatMap(([key, object]) => (key.startsWith(`${resource}/${namespace}/`) ? [object as KubeObject] : [])),
 });
 const said = async (answer: Promise<unknown> | (() => unknown)): Promise<unknown> => {
   try {
@@ -71,24 +72,29 @@ describe("where a proxy leads", () => {
     status: { podIPs: [{ ip: "10.1.0.5" }] },
   };
   const service = { spec: { ports: [{ name: "http", port: 80 }] } };
-  const endpoints = {
-    subsets: [
-      {
-        addresses: [
-          { ip: "10.1.0.9", targetRef: { namespace: "d", name: "gone" } },
-          { ip: "10.1.0.5", targetRef: { namespace: "d", name: "web" } },
-        ],
-        ports: [{ name: "http", port: 8080 }],
-      },
-    ],
-  };
+  const endpoint = (ip: string, name: string, ready = true) => ({
+    addresses: [ip],
+    conditions: { ready },
+    targetRef: { namespace: "d", name },
+  });
+  const slice = (service: string, addressType: string, ...endpoints: readonly object[]) => ({
+    metadata: { labels: { "kubernetes.io/service-name": service } },
+    addressType,
+    endpoints,
+    ports: [{ name: "http", port: 8080 }],
+  });
+  const proxied = (id: string, first = 0, serviceCidrs = ["10.96.0.0/16"]) =>
+    serviceProxyPlace({ reader: all, pick: (n) => first % n, serviceCidrs }, "d", id);
   const all = reader({
     "pods/d/web": web,
     "pods/d/local": { ...web, status: { podIPs: [{ ip: "127.0.0.1" }] } },
     "pods/d/fresh": { ...web, status: {} },
     "services/d/s": service,
-    "endpoints/d/s": endpoints,
-    "endpoints/d/none": {},
+    "pods/d/six": { ...web, status: { podIPs: [{ ip: "fd00::5" }] } },
+    "endpointslices/d/s-6": slice("s", "IPv6", endpoint("fd00::5", "six")),
+    "endpointslices/d/s-4": slice("s", "IPv4", endpoint("10.1.0.9", "gone"), endpoint("10.1.0.5", "web")),
+    "endpointslices/d/unready": slice("unready", "IPv4", endpoint("10.1.0.5", "web", false)),
+    "endpointslices/d/foreign": slice("foreign", "IPv4", endpoint("10.1.0.6", "web")),
     "nodes//n": { status: { addresses: [address("InternalIP", "192.0.2.7")], daemonEndpoints: { kubeletEndpoint: { Port: 10250 } } } },
     "nodes//vouched": {
       metadata: { annotations: { "trimast.dev/serving-certificate": "cluster" } },
@@ -104,12 +110,14 @@ describe("where a proxy leads", () => {
   ])("pod %s", async (id, scheme, port) => expect(await podProxyPlace(all, "d", id)).toEqual({ scheme, host: "10.1.0.5", port }));
   test.each(["s:http", "s:80"])("service %s: an endpoint that is a pod", async (id) => {
     for (const first of [0, 1])
-      expect(await serviceProxyPlace(all, "d", id, (n) => first % n)).toEqual({
+      expect(await proxied(id, first)).toEqual({
         scheme: "http",
         host: "10.1.0.5",
         port: 8080,
       });
   });
+  test("service: an endpoint of the primary IP family comes first", async () =>
+    expect((await proxied("s:http", 0, ["fd01::/108", "10.96.0.0/16"])).host).toBe("fd00::5"));
   test("node: its endpoint with the apiserver's certificate, another port without", async () => {
     expect(await nodeProxyPlace(all, "n")).toEqual({
       scheme: "https",
@@ -134,10 +142,11 @@ describe("where a proxy leads", () => {
     ["another port of a node on loopback", () => nodeProxyPlace(all, "vouched:6443"), "400 address not allowed"],
     ["a name that is none", () => podProxyPlace(all, "d", "ftp:web:80"), '400 invalid pod request "ftp:web:80"'],
     ["too many parts", () => nodeProxyPlace(all, "a:b:c:d"), '400 invalid node request "a:b:c:d"'],
-    ["a port that the service has not", () => serviceProxyPlace(all, "d", "s:81", () => 0), '503 no service port 81 found for service "s"'],
-    ["an unnamed port where all have names", () => serviceProxyPlace(all, "d", "s", () => 0), '503 no endpoints available for service "s"'],
-    ["no endpoints", () => serviceProxyPlace(all, "d", "none", () => 0), '503 no endpoints available for service "none"'],
-    ["no service", () => serviceProxyPlace(all, "d", "missing", () => 0), '404 endpoints "missing" not found'],
+    ["a port that the service has not", () => proxied("s:81"), '503 no service port 81 found for service "s"'],
+    ["an unnamed port where all have names", () => proxied("s"), '503 no endpoints available for service "s"'],
+    ["an endpoint that is not ready", () => proxied("unready:http"), '503 no endpoints available for service "unready"'],
+    ["an address that is not the pod's", () => proxied("foreign:http"), '503 no endpoints available for service "foreign"'],
+    ["no service", () => proxied("missing"), '503 no endpoints available for service "missing"'],
   ])("%s is refused", async (_name, asked, text) => expect(await said(asked())).toBe(text));
 
   test("only addresses that can belong to somebody else are let through", () => {

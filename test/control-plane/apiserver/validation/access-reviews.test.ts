@@ -19,7 +19,7 @@ describe("access reviews", () => {
   });
   test("one thing is asked", () => {
     expect(anybody.created(of({}))).toEqual([
-      "spec.resourceAttributes: Invalid value: null: exactly one of nonResourceAttributes or resourceAttributes must be specified",
+      "spec: Invalid value: null: exactly one of nonResourceAttributes or resourceAttributes must be specified",
     ]);
     const both = of({ resourceAttributes, nonResourceAttributes: { path: "/x", verb: "get" } });
     expect(anybody.created(both)).toEqual([

@@ -87,7 +87,7 @@ describe("workloads", () => {
     const claim = { metadata: { name: "d" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
     expect(sets.created({ spec: { selector, template: mounted, volumeClaimTemplates: [claim] } })).toEqual([]);
     expect(sets.updated({ spec: { selector, template, volumeClaimTemplates: [claim] } }, { spec: { selector, template } })[0]).toContain(
-      "spec: Forbidden: updates to statefulset spec for fields other than",
+      'spec.volumeClaimTemplates: Invalid value: [{"name":"d","Spec":{"AccessModes":["ReadWriteOnce"],',
     );
   });
 });

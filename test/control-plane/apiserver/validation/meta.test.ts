@@ -34,14 +34,14 @@ describe("metadata of a new object", () => {
       name: "an event owns nothing",
       meta: { ownerReferences: [{ apiVersion: "v1", kind: "Event", name: "e", uid: "u" }] },
       told: [
-        'metadata.ownerReferences: Invalid value: {"apiVersion":"v1","kind":"Event","name":"e","uid":"u"}: /v1, Kind=Event is disallowed from being an owner',
+        'metadata.ownerReferences[0]: Invalid value: {"apiVersion":"v1","kind":"Event","name":"e","uid":"u"}: /v1, Kind=Event is disallowed from being an owner',
       ],
     },
     {
       name: "an entry of managedFields is checked",
       meta: { managedFields: [{ manager: "a\u0007", operation: "Eat", fieldsType: "V2" }] },
       told: [
-        'metadata.managedFields[0].operation: Invalid value: "Eat": must be `Apply` or `Update`',
+        'metadata.managedFields[0].operation: Unsupported value: "Eat": supported values: "Apply", "Update"',
         'metadata.managedFields[0].fieldsType: Invalid value: "V2": must be `FieldsV1`',
         'metadata.managedFields[0].manager: Invalid value: "a\\a": invalid character U+0007 (at position 1)',
       ],

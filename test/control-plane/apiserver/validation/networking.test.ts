@@ -118,9 +118,9 @@ describe("network policies", () => {
       ],
     },
     {
-      name: "a range of ports ends after it begins; the text shows where it begins",
+      name: "a range of ports ends after it begins",
       body: ports({ port: 90, endPort: 80 }),
-      told: ["spec.ingress[0].ports[0].endPort: Invalid value: 90: must be greater than or equal to `port`"],
+      told: ["spec.ingress[0].ports[0].endPort: Invalid value: 80: must be greater than or equal to `port`"],
     },
     {
       name: "a named port is no range",

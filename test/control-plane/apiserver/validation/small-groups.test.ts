@@ -38,7 +38,7 @@ describe("roles", () => {
     const to = (name: string) => ({ metadata: meta, roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name } });
     expect(bindings.updated(to("a"), to("a"))).toEqual([]);
     expect(bindings.updated(to("b"), to("a"))).toEqual([
-      'roleRef: Invalid value: {"APIGroup":"rbac.authorization.k8s.io","Kind":"Role","Name":"b"}: cannot change roleRef',
+      'roleRef: Invalid value: {"APIGroup":"rbac.authorization.k8s.io","Kind":"Role","Name":"b"}: field is immutable',
     ]);
   });
 });

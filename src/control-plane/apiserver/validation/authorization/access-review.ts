@@ -52,9 +52,8 @@ function selectorErrors(resource: JsonObject, kind: SelectorKind): Errors {
 function specErrors(spec: JsonObject, scope: Scope): Errors {
   const [resource, path] = [child(spec, "resourceAttributes"), child(spec, "nonResourceAttributes")];
   const errors: FieldError[] = [];
-  if (resource && path) errors.push(invalidDump(PATH, path, "cannot be specified in combination with resourceAttributes"));
-  if (!resource && !path)
-    errors.push(invalid(RESOURCE, null, "exactly one of nonResourceAttributes or resourceAttributes must be specified"));
+  if ((resource === undefined) === (path === undefined))
+    errors.push(invalidDump("spec", path, "exactly one of nonResourceAttributes or resourceAttributes must be specified"));
   if (scope !== "self" && text(spec, "user") === "" && texts(spec, "groups").length === 0)
     errors.push(invalid("spec.user", "", "at least one of user or group must be specified"));
   if (resource) pushAll(errors, [...selectorErrors(resource, "fieldSelector"), ...selectorErrors(resource, "labelSelector")]);

@@ -98,18 +98,19 @@ function nodeErrors(o: KubeObject): Errors {
 function updateErrors(o: KubeObject, old: KubeObject): Errors {
   const [spec, was] = [specOf(o), specOf(old)];
   const [ranges, before] = [texts(spec, "podCIDRs"), texts(was, "podCIDRs")];
-  const changed = before.length === ranges.length ? before.filter((r, i) => r !== ranges[i]).length : 1;
+  const isCidrChanged = before.length > 0 && before.join() !== ranges.join();
   const source = child(spec, "configSource");
   const moved = text(was, "providerID") !== "" && text(was, "providerID") !== text(spec, "providerID");
-  const frozen = (what: string): string => `node updates may not change ${what} except from "" to valid`;
   return [
     ...metaChangesOf(o, old),
     ...nodeAnnotationErrors(o, taintErrors),
     ...resourceErrors(o),
     ...featureErrors(o),
     ...addressErrors(o),
-    ...Array.from({ length: before.length === 0 ? 0 : changed }, () => forbiddenField("spec.podCIDRs", frozen("podCIDR"))),
-    ...(moved ? [forbiddenField("spec.providerID", frozen("providerID"))] : []),
+    ...(isCidrChanged ? [forbiddenField("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid')] : []),
+    ...(moved
+      ? [invalid("spec.providerID", null, `field cannot be ${text(spec, "providerID") === "" ? "cleared" : "modified"} once set`)]
+      : []),
     ...(source === undefined ? [] : configSource(source, "spec.configSource", "spec")),
     ...configStatus(child(statusOf(o), "config")),
     ...specTaints(o),

@@ -1,11 +1,10 @@
 import { equalJson, invalid, isObject, type Json, type KubeObject, pathSegmentErrors, required } from "../../../../kube/meta/index.ts";
 import { lookupTable } from "../../../../lib/base/index.ts";
-import { dnsSubdomain } from "../formats/names.ts";
 import { byteLength } from "../formats/text.ts";
 import { ACTION_BYTES_MAX, NOTE_BYTES_MAX } from "../limits.ts";
 import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
 import { child, field, has, text, whole } from "../shared/read.ts";
-import { type Errors, IMMUTABLE, NONE, ofFormat, qualified } from "../shared/rules.ts";
+import { type Errors, IMMUTABLE, NONE, qualified } from "../shared/rules.ts";
 import type { KindRules } from "../types.ts";
 
 /** One store, two kinds: the older one checks little, the newer one all that its authors wished the older had. */
@@ -34,7 +33,6 @@ function timedErrors(o: KubeObject, controller: Controller): Errors {
 const commonErrors = (o: KubeObject, controller: Controller): Errors => [
   ...namespaceErrors(o),
   ...(has(o, "eventTime") ? timedErrors(o, controller) : NONE),
-  ...ofFormat("namespace", o.metadata.namespace ?? "", dnsSubdomain),
 ];
 const legacyErrors = (o: KubeObject): Errors => commonErrors(o, "reportingComponent");
 export const LEGACY_EVENT: KindRules = {

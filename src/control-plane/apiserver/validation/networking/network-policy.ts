@@ -23,17 +23,17 @@ interface Peer {
 
 function portErrors(port: JsonObject, path: string): Errors {
   const [protocol, value, end] = [optionalText(port, "protocol"), field(port, "port"), optionalWhole(port, "endPort")];
-  const endTold = (shown: number | bigint, why: string): FieldError => invalid(`${path}.endPort`, shown, why);
+  const invalidEnd = (why: string): FieldError => invalid(`${path}.endPort`, end, why);
   const errors: FieldError[] = protocol === undefined ? [] : [...oneOf(`${path}.protocol`, protocol, PROTOCOLS)];
   if (typeof value === "number") {
     pushAll(errors, portNumber(`${path}.port`, value));
     if (end === undefined) return errors;
-    if (end < value) errors.push(endTold(value, "must be greater than or equal to `port`"));
+    if (end < value) errors.push(invalidEnd("must be greater than or equal to `port`"));
     pushAll(errors, portNumber(`${path}.endPort`, end));
   } else if (typeof value === "string") {
-    if (end !== undefined) errors.push(endTold(end, "may not be specified when `port` is non-numeric"));
+    if (end !== undefined) errors.push(invalidEnd("may not be specified when `port` is non-numeric"));
     pushAll(errors, ofFormat(`${path}.port`, value, portName));
-  } else if (end !== undefined) errors.push(endTold(end, "may not be specified when `port` is not specified"));
+  } else if (end !== undefined) errors.push(invalidEnd("may not be specified when `port` is not specified"));
   return errors;
 }
 

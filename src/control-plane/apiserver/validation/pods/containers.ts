@@ -40,7 +40,7 @@ function commonErrors(container: JsonObject, path: string, facts: PodFacts): Err
     ...oneOf(`${path}.imagePullPolicy`, text(container, "imagePullPolicy"), ["Always", "IfNotPresent", "Never"], "required"),
     ...containerResources(child(container, "resources"), `${path}.resources`, facts),
     ...resizePolicies(objects(container, "resizePolicy"), `${path}.resizePolicy`, facts.restartPolicy),
-    ...containerSecurity(child(container, "securityContext"), `${path}.securityContext`, facts.hostUsers),
+    ...containerSecurity(child(container, "securityContext"), `${path}.securityContext`, facts),
   ];
 }
 

@@ -13,6 +13,10 @@ export interface PodOptions {
   readonly hostSysctls?: boolean;
   readonly restartsOfInit?: boolean;
   readonly devicesOfUsers?: boolean;
+  readonly allowsEmptyImageReference?: boolean;
+  readonly allowsSysAdminWithoutEscalation?: boolean;
+  /** The served release has no `seLinuxChangePolicy: MountOption` yet. */
+  readonly allowsOnlyRecursiveRelabeling?: boolean;
 }
 export const isPod = (options: PodOptions): boolean => options.meta !== undefined;
 

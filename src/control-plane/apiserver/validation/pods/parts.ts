@@ -10,12 +10,20 @@ import {
 } from "../../../../kube/meta/index.ts";
 import { pushAll } from "../../../../lib/base/index.ts";
 import { jsonDiff } from "../shared/diff.ts";
+import { annotationErrors, labelErrors } from "../shared/labels.ts";
 import { quantity } from "../shared/quantities.ts";
-import { child, entries, field, has, list, objects, text } from "../shared/read.ts";
+import { child, entries, field, has, objects, text } from "../shared/read.ts";
 import { type Errors, NONE } from "../shared/rules.ts";
 import { annotationUpdateErrors, MIRROR } from "./annotations.ts";
 import { annotationsOf, optionsFor, specOf, wholePodErrors } from "./pod.ts";
 import { qosClass } from "./qos.ts";
+
+/** A binding copies its labels and annotations to the pod, so they must pass the rules of a pod's update. */
+export const boundMetadataErrors = (pod: KubeObject, old: KubeObject): Errors => [
+  ...labelErrors(pod.metadata.labels, "metadata.labels"),
+  ...annotationErrors(pod.metadata.annotations, "metadata.annotations"),
+  ...annotationUpdateErrors(annotationsOf(pod), annotationsOf(old), specOf(pod), "metadata.annotations", optionsFor(pod, old)),
+];
 
 /** ephemeralcontainers: they come, and never change or go. */
 export function ephemeralErrors(pod: KubeObject, old: KubeObject): Errors {
@@ -51,8 +59,6 @@ export function resizeErrors(pod: KubeObject, old: KubeObject): Errors {
   if (!isSupported(old)) errors.push(forbiddenField("spec", "Pod running on node without support for resize"));
   const copy: JsonObject = { ...spec };
   if (hasPodLevel(was) || hasPodLevel(spec)) pushAll(errors, podLevelErrors(spec, was, copy));
-  if (list(child(old, "status"), "nodeAllocatableResourceClaimStatuses").length > 0)
-    errors.push(forbiddenField("spec", "pods with node allocatable resource claims cannot be resized"));
   const order = orderErrors(spec, was);
   if (order.length > 0) return [...errors, ...order];
   for (const name of ["initContainers", "containers"])
@@ -72,7 +78,6 @@ const hasPodLevel = (spec: JsonObject): boolean => ["requests", "limits"].some((
 
 function podLevelErrors(spec: JsonObject, was: JsonObject, copy: JsonObject): Errors {
   const [now, before] = [child(spec, "resources"), child(was, "resources")];
-  if (before !== undefined && now === undefined) return [forbiddenField("spec.resources", "pod-level resources cannot be removed")];
   const errors: FieldError[] = [];
   for (const which of ["requests", "limits"])
     if (before !== undefined && isRemoved(now, before, which))
@@ -108,11 +113,10 @@ function withOldComputing(now: JsonObject, before: JsonObject | undefined): Json
 }
 const pruned = (resources: JsonObject | undefined): JsonObject =>
   Object.fromEntries(Object.entries(resources ?? {}).filter(([, v]) => Object.keys((v as object | null) ?? {}).length > 0));
-/** As in Kubernetes, resource claims are lost here: a container with claims cannot be resized at all. */
-function withOldResources(now: JsonObject, before: JsonObject): JsonObject {
-  const { limits, requests } = withOldComputing(child(now, "resources") ?? {}, child(before, "resources"));
-  return { ...now, resources: pruned({ limits: limits ?? null, requests: requests ?? null }) };
-}
+const withOldResources = (now: JsonObject, before: JsonObject): JsonObject => ({
+  ...now,
+  resources: pruned(withOldComputing(child(now, "resources") ?? {}, child(before, "resources"))),
+});
 const sameContainer = (a: JsonObject, b: JsonObject): boolean =>
   equalJson({ ...a, resources: pruned(child(a, "resources")) }, { ...b, resources: pruned(child(b, "resources")) }) || sameAmounts(a, b);
 /** Equal but for the way quantities are written. */

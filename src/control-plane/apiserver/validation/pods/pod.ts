@@ -15,20 +15,21 @@ import { metaErrors } from "../meta.ts";
 import { jsonDiff } from "../shared/diff.ts";
 import { child, field, list, objects, optionalWhole, text } from "../shared/read.ts";
 import { type Errors, inRange, NONE } from "../shared/rules.ts";
+import type { RuleContext } from "../types.ts";
 import { annotationUpdateErrors, appArmorAgreement, podAnnotationErrors, seccompAgreement } from "./annotations.ts";
 import { imagePadding } from "./containers.ts";
 import { withoutGatedChanges } from "./gated.ts";
 import type { PodOptions } from "./options.ts";
 import { tolerationErrors } from "./scheduling.ts";
 import { podSpecErrors } from "./spec.ts";
-import { toleratedOf } from "./tolerated.ts";
+import { podOptions } from "./tolerated.ts";
 
 type Annotations = { readonly [key: string]: string };
 export const specOf = (pod: KubeObject): JsonObject => child(pod, "spec") ?? {};
 export const annotationsOf = (pod: KubeObject): Annotations => pod.metadata.annotations ?? {};
-export const optionsFor = (pod: KubeObject, old: KubeObject | undefined): PodOptions => ({
+export const optionsFor = (pod: KubeObject, old: KubeObject | undefined, context?: RuleContext): PodOptions => ({
   meta: pod.metadata,
-  ...(old === undefined ? {} : toleratedOf(specOf(old), old.metadata)),
+  ...podOptions(context, old),
 });
 
 /** Annotations, the spec, and what holds for pods and not for templates. */
@@ -57,9 +58,9 @@ function tokenErrors(spec: JsonObject): Errors {
   );
 }
 
-export function createErrors(pod: KubeObject): Errors {
+export function createErrors(pod: KubeObject, context?: RuleContext): Errors {
   const spec = specOf(pod);
-  const errors: FieldError[] = [...podErrors(pod, optionsFor(pod, undefined))];
+  const errors: FieldError[] = [...podErrors(pod, optionsFor(pod, undefined, context))];
   if (list(spec, "ephemeralContainers").length > 0) errors.push(forbiddenField("spec.ephemeralContainers", "cannot be set on create"));
   if (text(spec, "nodeName") !== "" && list(spec, "schedulingGates").length > 0)
     errors.push(forbiddenField("spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
@@ -69,8 +70,8 @@ export function createErrors(pod: KubeObject): Errors {
 const ONLY =
   "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
 
-export function updateErrors(pod: KubeObject, old: KubeObject): Errors {
-  const options = optionsFor(pod, old);
+export function updateErrors(pod: KubeObject, old: KubeObject, context?: RuleContext): Errors {
+  const options = optionsFor(pod, old, context);
   const [spec, was] = [specOf(pod), specOf(old)];
   const errors: FieldError[] = [
     ...wholePodErrors(pod, options),

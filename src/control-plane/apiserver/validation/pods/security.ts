@@ -6,6 +6,7 @@ import { invalidDump } from "../shared/internal-form.ts";
 import { descending } from "../shared/paths.ts";
 import { child, isTrue, list, objects, optionalText, optionalWhole, text, texts } from "../shared/read.ts";
 import { type Errors, inRange, NONE, oneOf } from "../shared/rules.ts";
+import type { PodFacts, PodOptions } from "./options.ts";
 import { windowsOptions } from "./windows.ts";
 
 const ids = (context: JsonObject, path: string, ...fields: readonly string[]): Errors =>
@@ -47,7 +48,7 @@ function appArmorErrors(profile: JsonObject | undefined, path: string): Errors {
 }
 
 /** Errors in a container's security context. */
-export function containerSecurity(context: JsonObject | undefined, path: string, hostUsers: boolean): Errors {
+export function containerSecurity(context: JsonObject | undefined, path: string, { hostUsers, options }: PodFacts): Errors {
   if (context === undefined) return NONE;
   const mount = optionalText(context, "procMount");
   const errors: FieldError[] = [...ids(context, path, "runAsUser", "runAsGroup")];
@@ -60,7 +61,7 @@ export function containerSecurity(context: JsonObject | undefined, path: string,
     if (isTrue(context, "privileged"))
       errors.push(invalidDump(path, context, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
     for (const added of texts(child(context, "capabilities"), "add"))
-      if (added === "CAP_SYS_ADMIN")
+      if (added === "CAP_SYS_ADMIN" && !options.allowsSysAdminWithoutEscalation)
         errors.push(invalidDump(path, context, "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN"));
   }
   return [
@@ -71,15 +72,13 @@ export function containerSecurity(context: JsonObject | undefined, path: string,
 }
 
 /** Errors in a pod's security context. */
-export function podSecurity(spec: JsonObject, path: string, hostSysctls: boolean): Errors {
+export function podSecurity(spec: JsonObject, path: string, options: PodOptions): Errors {
   const context = child(spec, "securityContext") ?? {};
   const errors: FieldError[] = [...ids(context, path, "fsGroup", "runAsUser", "runAsGroup")];
   list(context, "supplementalGroups").forEach((id, i) => {
     pushAll(errors, inRange(`${path}.supplementalGroups[${i}]`, id as number, 0, INT32_MAX));
   });
-  if (isTrue(spec, "shareProcessNamespace") && isTrue(spec, "hostPID"))
-    errors.push(invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled"));
-  pushAll(errors, sysctlErrors(spec, objects(context, "sysctls"), `${path}.sysctls`, hostSysctls));
+  pushAll(errors, sysctlErrors(spec, objects(context, "sysctls"), `${path}.sysctls`, options.hostSysctls === true));
   const either = (field: string, supported: readonly string[]): Errors => {
     const value = optionalText(context, field);
     return value === undefined ? NONE : oneOf(`${path}.${field}`, value, supported);
@@ -91,7 +90,7 @@ export function podSecurity(spec: JsonObject, path: string, hostSysctls: boolean
     ...windowsOptions(child(context, "windowsOptions"), `${path}.windowsOptions`),
     ...appArmorErrors(child(context, "appArmorProfile"), `${path}.appArmorProfile`),
     ...either("supplementalGroupsPolicy", ["Merge", "Strict"]),
-    ...either("seLinuxChangePolicy", ["Recursive"]),
+    ...either("seLinuxChangePolicy", options.allowsOnlyRecursiveRelabeling ? ["Recursive"] : ["MountOption", "Recursive"]),
   ];
 }
 

@@ -54,7 +54,10 @@ export function podSpecErrors(spec: JsonObject, path: string, options: PodOption
     ...oneOf(`${path}.restartPolicy`, facts.restartPolicy, ["Always", "OnFailure", "Never"], "required"),
     ...oneOf(`${path}.dnsPolicy`, text(spec, "dnsPolicy"), ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"], "required"),
     ...labelErrors(child(spec, "nodeSelector"), `${path}.nodeSelector`),
-    ...podSecurity(spec, `${path}.securityContext`, options.hostSysctls === true),
+    ...podSecurity(spec, `${path}.securityContext`, options),
+    ...(isTrue(spec, "shareProcessNamespace") && isTrue(spec, "hostPID")
+      ? [invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled")]
+      : NONE),
     ...affinityErrors(child(spec, "affinity"), `${path}.affinity`, options),
     ...dnsErrors(spec, `${path}.dnsConfig`),
     ...objects(spec, "readinessGates").flatMap((g, i) => qualified(`${path}.readinessGates[${i}].conditionType`, text(g, "conditionType"))),

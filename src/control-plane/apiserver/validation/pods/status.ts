@@ -1,4 +1,5 @@
 import {
+  amountsOf,
   duplicate,
   type FieldError,
   forbiddenField,
@@ -7,6 +8,7 @@ import {
   type JsonObject,
   type KubeObject,
   required,
+  signOf,
   tooLong,
 } from "../../../../kube/meta/index.ts";
 import { pushAll } from "../../../../lib/base/index.ts";
@@ -21,6 +23,8 @@ import { annotationsOf, optionsFor, specOf } from "./pod.ts";
 
 const SYSTEM_CONDITIONS = ["PodScheduled", "Ready", "Initialized"];
 const WHOLE = "must be a non-negative integer";
+/** An image or a runtime may choose any of Linux's 32-bit user IDs, although a pod can ask for only 31 bits. */
+const REPORTED_UID_MAX = 2 ** 32 - 1;
 const statusOf = (pod: KubeObject): JsonObject => child(pod, "status") ?? {};
 
 export function statusErrors(pod: KubeObject, old: KubeObject): Errors {
@@ -106,7 +110,7 @@ function userErrors(statuses: readonly JsonObject[], path: string, os: string): 
     if (os === "windows") return [forbiddenField(at, "cannot be set for a windows pod")];
     const id = (where: string, value: number | bigint): Errors => inRange(where, value, 0, INT32_MAX);
     return [
-      ...id(`${at}.uid`, whole(user, "uid")),
+      ...inRange(`${at}.uid`, whole(user, "uid"), 0, REPORTED_UID_MAX),
       ...id(`${at}.gid`, whole(user, "gid")),
       ...list(user, "supplementalGroups").flatMap((g, j) => id(`${at}.supplementalGroups[${j}]`, g as number)),
     ];
@@ -114,7 +118,7 @@ function userErrors(statuses: readonly JsonObject[], path: string, os: string): 
 }
 
 const NO_CLAIM =
-  "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
+  "must match one of the container's resource claims as 'claim:<claimName>/<requestName>' when container.resources.claims[*].request is set or 'claim:<claimName>' when it is empty";
 function allocatedErrors(status: JsonObject, spec: JsonObject): Errors {
   return STATUS_LISTS.flatMap(({ name, containers }) =>
     objects(status, name).flatMap((s, i) => {
@@ -122,12 +126,15 @@ function allocatedErrors(status: JsonObject, spec: JsonObject): Errors {
       const given = objects(s, "allocatedResourcesStatus");
       if (containers === "") return given.length === 0 ? NONE : [forbiddenField(at, "must not be specified in container status")];
       const container = objects(spec, containers).find((c) => text(c, "name") === text(s, "name"));
-      return given.flatMap((r, j) => [...knownErrors(r, container, `${at}[${j}].name`), ...healthErrors(r, `${at}[${j}].resources`)]);
+      return given.flatMap((r, j) => [
+        ...knownErrors(r, container, status, `${at}[${j}].name`),
+        ...healthErrors(r, `${at}[${j}].resources`),
+      ]);
     }),
   );
 }
 /** A container that is not there is no error. */
-function knownErrors(allocated: JsonObject, container: JsonObject | undefined, path: string): Errors {
+function knownErrors(allocated: JsonObject, container: JsonObject | undefined, status: JsonObject, path: string): Errors {
   if (container === undefined) return NONE;
   const name = text(allocated, "name");
   const resources = child(container, "resources");
@@ -138,7 +145,17 @@ function knownErrors(allocated: JsonObject, container: JsonObject | undefined, p
   const claims = objects(resources, "claims").map(
     (c) => `claim:${text(c, "name")}${text(c, "request") === "" ? "" : `/${text(c, "request")}`}`,
   );
-  return claims.includes(name) ? NONE : [invalid(path, name, NO_CLAIM)];
+  return claims.includes(name) || extendedClaimNames(container, status).includes(name) ? NONE : [invalid(path, name, NO_CLAIM)];
+}
+/** The scheduler makes a claim for extended resources that DRA provides, and the kubelet reports their health under its name. */
+function extendedClaimNames(container: JsonObject, status: JsonObject): readonly string[] {
+  const claim = child(status, "extendedResourceClaimStatus");
+  const requests = amountsOf(child(container, "resources")?.["requests"]);
+  return objects(claim, "requestMappings").flatMap((mapping) => {
+    const amount = requests.get(text(mapping, "resourceName"));
+    const isUsed = text(mapping, "containerName") === text(container, "name") && amount !== undefined && signOf(amount) !== 0;
+    return isUsed ? `claim:${text(claim, "resourceClaimName")}/${text(mapping, "requestName")}` : [];
+  });
 }
 function healthErrors(allocated: JsonObject, path: string): Errors {
   const seen = new Set<string>();

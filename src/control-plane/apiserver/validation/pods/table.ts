@@ -5,7 +5,8 @@ import { oncePerSpec } from "./once.ts";
 import { ephemeralErrors, resizeErrors } from "./parts.ts";
 import { createErrors, updateErrors } from "./pod.ts";
 import { statusErrors } from "./status.ts";
-import { templateErrors, templateTolerance } from "./template.ts";
+import { templateErrors } from "./template.ts";
+import { podOptions } from "./tolerated.ts";
 import { podWarnings, templateWarnings } from "./warnings.ts";
 
 export const PODS = {
@@ -22,8 +23,8 @@ export const PODS = {
     },
   },
   podTemplates: {
-    create: (o) => templateErrors(child(o, "template") ?? {}, "template"),
-    update: (o, old) => templateErrors(child(o, "template") ?? {}, "template", templateTolerance(child(old, "template"))),
+    create: (o, context) => templateErrors(child(o, "template") ?? {}, "template", podOptions(context)),
+    update: (o, old, context) => templateErrors(child(o, "template") ?? {}, "template", podOptions(context, child(old, "template"))),
     warnings: (o, old) =>
       old !== undefined && o.metadata.generation === old.metadata.generation ? [] : templateWarnings(child(o, "template"), "template"),
   },

@@ -5,7 +5,6 @@ import type { Errors } from "../shared/rules.ts";
 import { appArmorAgreement, podAnnotationErrors, seccompAgreement } from "./annotations.ts";
 import type { PodOptions } from "./options.ts";
 import { podSpecErrors } from "./spec.ts";
-import { toleratedOf } from "./tolerated.ts";
 
 type Annotations = { readonly [key: string]: string };
 export const templateLabels = (template: JsonObject | undefined): JsonObject | undefined => childAt(template, "metadata", "labels");
@@ -23,7 +22,7 @@ export function templateMetaErrors(template: JsonObject, path: string, options: 
   ];
 }
 /** PodTemplateSpec: of workloads and of PodTemplate. */
-export function templateErrors(template: JsonObject, path: string, options: PodOptions = {}): Errors {
+export function templateErrors(template: JsonObject, path: string, options: PodOptions): Errors {
   const [annotations, spec] = [templateAnnotations(template), specOf(template)];
   const ephemeral = list(spec, "ephemeralContainers").length > 0;
   return [
@@ -34,6 +33,3 @@ export function templateErrors(template: JsonObject, path: string, options: PodO
     ...(ephemeral ? [forbiddenField(`${path}.spec.ephemeralContainers`, "ephemeral containers not allowed in pod template")] : []),
   ];
 }
-/** What the stored template already breaks. */
-export const templateTolerance = (old: JsonObject | undefined): PodOptions =>
-  old === undefined ? {} : toleratedOf(specOf(old), (child(old, "metadata") ?? {}) as object);

@@ -20,7 +20,7 @@ import { child, childAt, has, objects, optionalText, text, whole } from "../shar
 import { type Errors, label, NONE, oneOf } from "../shared/rules.ts";
 import { templateMetaErrors } from "../shared/template-meta.ts";
 import { fieldRefErrors, resourceRefErrors, VOLUME_FIELDS } from "./downward.ts";
-import { isPod, type PodOptions } from "./options.ts";
+import type { PodOptions } from "./options.ts";
 
 const { needs } = sources;
 
@@ -184,6 +184,6 @@ function ephemeral(source: JsonObject, path: string): Errors {
   ];
 }
 const image = (source: JsonObject, path: string, options: PodOptions): Errors => [
-  ...(isPod(options) ? needs("reference")(source, path) : []),
+  ...(options.allowsEmptyImageReference ? [] : needs("reference")(source, path)),
   ...oneOf(`${path}.pullPolicy`, text(source, "pullPolicy"), ["Always", "IfNotPresent", "Never"], "required"),
 ];

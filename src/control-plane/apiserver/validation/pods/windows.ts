@@ -64,11 +64,20 @@ export function hostProcessErrors(spec: JsonObject, path: string): Errors {
 }
 
 const FORBIDDEN = "cannot be set for a windows pod";
-/** Groups by the path of the error: Kubernetes' internal version keeps some fields of the spec in the security context. */
-const OF_CONTEXT = ["appArmorProfile", "seLinuxOptions"];
-const OF_SPEC = ["hostUsers", "hostPID", "hostIPC"];
-const OF_CONTEXT_TOO = ["seccompProfile", "fsGroup", "fsGroupChangePolicy", "sysctls"];
-const OF_CONTEXT_LAST = ["runAsUser", "runAsGroup", "supplementalGroups", "supplementalGroupsPolicy", "seLinuxChangePolicy"];
+const OF_CONTEXT = [
+  "appArmorProfile",
+  "seLinuxOptions",
+  "seccompProfile",
+  "fsGroup",
+  "fsGroupChangePolicy",
+  "sysctls",
+  "runAsUser",
+  "runAsGroup",
+  "supplementalGroups",
+  "supplementalGroupsPolicy",
+  "seLinuxChangePolicy",
+];
+const OF_SPEC = ["hostUsers", "hostPID", "hostIPC", "shareProcessNamespace"];
 const OF_CONTAINER = [
   "appArmorProfile",
   "seLinuxOptions",
@@ -105,9 +114,6 @@ function windows(spec: JsonObject, path: string): Errors {
   return [
     ...within(spec, path, OF_CONTEXT),
     ...ofSpec(OF_SPEC),
-    ...within(spec, path, OF_CONTEXT_TOO),
-    ...ofSpec(["shareProcessNamespace"]),
-    ...within(spec, path, OF_CONTEXT_LAST),
     ...allContainers(spec, path).flatMap(({ container, at }) => within(container, at, OF_CONTAINER)),
   ];
 }

@@ -11,7 +11,7 @@ import { dnsSubdomain } from "../formats/names.ts";
 import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
 import { child, objects, text } from "../shared/read.ts";
 import { pathSegment } from "../shared/references.ts";
-import { type Errors, NONE, oneOf, optionally, requiredText } from "../shared/rules.ts";
+import { type Errors, IMMUTABLE, NONE, oneOf, optionally, requiredText } from "../shared/rules.ts";
 import type { KindRules } from "../types.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
@@ -56,7 +56,7 @@ const bindingErrors = (o: KubeObject, scope: Scope): Errors => [
 function roleChanged(o: KubeObject, old: KubeObject): Errors {
   if (equalJson(refOf(o), refOf(old))) return NONE;
   const [APIGroup, Kind, Name] = ["apiGroup", "kind", "name"].map((f) => text(refOf(o), f)) as [string, string, string];
-  return [invalid("roleRef", { APIGroup, Kind, Name }, "cannot change roleRef")];
+  return [invalid("roleRef", { APIGroup, Kind, Name }, IMMUTABLE)];
 }
 const bindingRules = (scope: Scope): KindRules => ({
   name: pathSegment,

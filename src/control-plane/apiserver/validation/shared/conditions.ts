@@ -22,7 +22,7 @@ export function conditionErrors(conditions: readonly JsonObject[], path: string)
   return conditions.flatMap((c, i) => {
     const at = `${path}[${i}]`;
     const type = text(c, "type");
-    const errors: FieldError[] = seen.has(type) ? [duplicate(`${at}.type`, type)] : [];
+    const errors: FieldError[] = seen.has(type) ? [duplicate(at, type)] : [];
     seen.add(type);
     return [...errors, ...oneErrors(c, at)];
   });
@@ -30,8 +30,8 @@ export function conditionErrors(conditions: readonly JsonObject[], path: string)
 function oneErrors(c: JsonObject, path: string): Errors {
   const reason = text(c, "reason");
   const errors: FieldError[] = [
-    ...qualified(`${path}.type`, text(c, "type")),
-    ...oneOf(`${path}.status`, text(c, "status"), ["False", "True", "Unknown"]),
+    ...(text(c, "type") === "" ? [required(`${path}.type`, "is required")] : qualified(`${path}.type`, text(c, "type"))),
+    ...oneOf(`${path}.status`, text(c, "status"), ["False", "True", "Unknown"], "required"),
   ];
   if (whole(c, "observedGeneration") < 0)
     errors.push(invalid(`${path}.observedGeneration`, whole(c, "observedGeneration"), "must be greater than or equal to zero"));

@@ -57,18 +57,12 @@ function termErrors(term: JsonObject, path: string): Errors {
 /** What a term says, whatever the order in it. */
 const termSense = (term: JsonObject): JsonObject =>
   Object.fromEntries(objects(term, "matchLabelExpressions").map((e) => [text(e, "key"), [...new Set(texts(e, "values"))].sort()]));
-/** Kubernetes tells each term of every one before it that says the same. */
-const REPEATS_TOLD_MAX = 10;
 function topologyErrors(o: KubeObject): Errors {
   const terms = objects(o, "allowedTopologies");
-  /** How many terms before it say the same. */
-  const earlier = new Map<string, number>();
+  const senses = terms.map((term) => sortedJson(termSense(term)));
   return terms.flatMap((term, i) => {
     const path = `allowedTopologies[${i}].matchLabelExpressions`;
-    const sense = sortedJson(termSense(term));
-    const same = earlier.get(sense) ?? 0;
-    earlier.set(sense, same + 1);
-    return [...termErrors(term, path), ...Array.from({ length: Math.min(same, REPEATS_TOLD_MAX) }, () => duplicate(path, ""))];
+    return [...termErrors(term, path), ...(isRepeat(senses, i) ? [duplicate(path, "")] : NONE)];
   });
 }
 const topologyWarnings = (o: KubeObject): readonly string[] =>

@@ -25,8 +25,9 @@ function failureErrors(status: JsonObject, name: string): Errors {
   const [failure, path] = [child(status, name), `status.${name}`];
   const code = optionalWhole(failure, "errorCode");
   return [
-    // As in Kubernetes, the error names a different limit.
-    ...(byteLength(text(failure, "message")) > ATTACHMENT_MESSAGE_BYTES_MAX ? [tooLong(`${path}.message`, ATTACHMENT_BYTES_MAX)] : NONE),
+    ...(byteLength(text(failure, "message")) > ATTACHMENT_MESSAGE_BYTES_MAX
+      ? [tooLong(`${path}.message`, ATTACHMENT_MESSAGE_BYTES_MAX)]
+      : NONE),
     ...(code !== undefined && code < 0 ? [invalid(`${path}.errorCode`, code, rangeText(0, INT32_MAX))] : NONE),
   ];
 }

@@ -2,11 +2,11 @@ import { type FieldError, invalid, type JsonObject, type KubeObject, notSupporte
 import { byteLength } from "../formats/text.ts";
 import { CRON_NAME_BYTES_MAX } from "../limits.ts";
 import type { PodOptions } from "../pods/options.ts";
-import { templateTolerance } from "../pods/template.ts";
+import { podOptions } from "../pods/tolerated.ts";
 import { invalidPointer, invalidSelector } from "../shared/internal-form.ts";
 import { child, childAt, isTrue, optionalText, optionalWhole, text } from "../shared/read.ts";
 import { type Errors, NONE, nonNegative, oneOf } from "../shared/rules.ts";
-import type { KindRules } from "../types.ts";
+import type { KindRules, RuleContext } from "../types.ts";
 import { validateCronSchedule } from "./cron.ts";
 import { jobSpecErrors, jobSpecWarnings } from "./job.ts";
 import { nameWarnings, specOf } from "./parts.ts";
@@ -57,13 +57,13 @@ function specErrors(spec: JsonObject, old: JsonObject | undefined, options: PodO
     ...["successfulJobsHistoryLimit", "failedJobsHistoryLimit"].flatMap((f) => nonNegative(`spec.${f}`, optionalWhole(spec, f))),
   ];
 }
-function createErrors(o: KubeObject): Errors {
+function createErrors(o: KubeObject, context?: RuleContext): Errors {
   const name = o.metadata.name ?? "";
   const long =
     byteLength(name) > CRON_NAME_BYTES_MAX
       ? [invalid("metadata.name", name, `must be no more than ${CRON_NAME_BYTES_MAX} characters`)]
       : [];
-  return [...specErrors(specOf(o), undefined, {}), ...long];
+  return [...specErrors(specOf(o), undefined, podOptions(context)), ...long];
 }
 const ZONED =
   "cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details";
@@ -77,7 +77,7 @@ function warnings(o: KubeObject, old: KubeObject | undefined): readonly string[]
 export const CRON_JOB: KindRules = {
   ownMetadata: "parts",
   create: createErrors,
-  update: (o, old) => specErrors(specOf(o), specOf(old), templateTolerance(child(jobSpecOf(specOf(old)), "template"))),
+  update: (o, old, context) => specErrors(specOf(o), specOf(old), podOptions(context, child(jobSpecOf(specOf(old)), "template"))),
   parts: { status: () => NONE },
   warnings,
 };

@@ -1,12 +1,13 @@
 import { equalJson, type FieldError, invalid, type Json, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
 import type { PodOptions } from "../pods/options.ts";
-import { templateErrors, templateLabels, templateTolerance } from "../pods/template.ts";
+import { templateErrors, templateLabels } from "../pods/template.ts";
+import { podOptions } from "../pods/tolerated.ts";
 import { templateWarnings } from "../pods/warnings.ts";
 import { invalidSelector } from "../shared/internal-form.ts";
 import { isEmptySelector, selectorErrors, selectorHasBadValue } from "../shared/labels.ts";
 import { child, field, optionalWhole, text, whole } from "../shared/read.ts";
 import { type Errors, intOrPercent, intOrPercentNumber, NONE, nonNegative, notOverHundred } from "../shared/rules.ts";
-import type { KindRules } from "../types.ts";
+import type { KindRules, RuleContext } from "../types.ts";
 import { dumpError, strategyDump } from "./deployment.ts";
 import {
   alwaysErrors,
@@ -74,8 +75,8 @@ function generationErrors(o: KubeObject, old: KubeObject): Errors {
     ...(now > before && !updated ? tell("must not be incremented without template update") : []),
   ];
 }
-function updateErrors(o: KubeObject, old: KubeObject): Errors {
-  const tolerated = templateTolerance(templateOf(old));
+function updateErrors(o: KubeObject, old: KubeObject, context?: RuleContext): Errors {
+  const tolerated = podOptions(context, templateOf(old));
   const anySelectorValue = tolerated.anySelectorValue === true || selectorHasBadValue(child(specOf(old), "selector"));
   return [...generationErrors(o, old), ...selectorImmutable(specOf(o), specOf(old)), ...specErrors(o, { ...tolerated, anySelectorValue })];
 }
@@ -91,7 +92,7 @@ const COUNTERS = [
   "collisionCount",
 ];
 export const DAEMON_SET: KindRules = {
-  create: (o) => specErrors(o, {}),
+  create: (o, context) => specErrors(o, podOptions(context)),
   update: updateErrors,
   parts: { status: (o, old) => [...counters(statusOf(o), ...COUNTERS), ...collisions(o, old)] },
   warnings: (o, old) =>

@@ -10,7 +10,7 @@ import {
   required,
 } from "../../../../kube/meta/index.ts";
 import type { PodOptions } from "../pods/options.ts";
-import { templateTolerance } from "../pods/template.ts";
+import { podOptions } from "../pods/tolerated.ts";
 import { child, field, optionalWhole, text, whole } from "../shared/read.ts";
 import { type Errors, intOrPercent, intOrPercentNumber, NONE, nonNegative, notOverHundred } from "../shared/rules.ts";
 import type { KindRules } from "../types.ts";
@@ -89,8 +89,8 @@ const COUNTERS = [
   "collisionCount",
 ];
 export const DEPLOYMENT: KindRules = {
-  create: (o) => deploymentErrors(o, {}),
-  update: (o, old) => [...deploymentErrors(o, templateTolerance(templateOf(old))), ...selectorImmutable(specOf(o), specOf(old))],
+  create: (o, context) => deploymentErrors(o, podOptions(context)),
+  update: (o, old, context) => [...deploymentErrors(o, podOptions(context, templateOf(old))), ...selectorImmutable(specOf(o), specOf(old))],
   parts: {
     status: (o, old) => [
       ...counters(statusOf(o), ...COUNTERS),

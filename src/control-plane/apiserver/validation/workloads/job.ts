@@ -25,7 +25,8 @@ import {
   RULES_MAX,
 } from "../limits.ts";
 import type { PodOptions } from "../pods/options.ts";
-import { templateErrors, templateLabels, templateTolerance } from "../pods/template.ts";
+import { templateErrors, templateLabels } from "../pods/template.ts";
+import { podOptions } from "../pods/tolerated.ts";
 import { templateWarnings } from "../pods/warnings.ts";
 import { domainPath } from "../shared/domains.ts";
 import { internalForm, invalidDump, invalidSelector } from "../shared/internal-form.ts";
@@ -34,7 +35,7 @@ import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
 import { child, field, has, isTrue, list, objects, optionalText, optionalWhole, text, whole } from "../shared/read.ts";
 import { isRepeat } from "../shared/repeats.ts";
 import { type Errors, immutable, NONE, nonNegative, oneOf, qualified } from "../shared/rules.ts";
-import type { KindRules } from "../types.ts";
+import type { KindRules, RuleContext } from "../types.ts";
 import { countIndexes } from "./indexes.ts";
 import { jobStatusErrors } from "./job-status.ts";
 import { templateChanges } from "./job-template.ts";
@@ -217,7 +218,7 @@ function restartErrors(spec: JsonObject, path: string): Errors {
 const NAME_LABEL = "batch.kubernetes.io/job-name";
 const UID_LABEL = "batch.kubernetes.io/controller-uid";
 /** The labels that the registry generates, unless the job has a manual selector. */
-function generatedErrors(o: KubeObject, prefixed: boolean): Errors {
+function generatedErrors(o: KubeObject): Errors {
   const spec = specOf(o);
   const selector = child(spec, "selector");
   if (isTrue(spec, "manualSelector") || selector === undefined) return NONE;
@@ -225,12 +226,8 @@ function generatedErrors(o: KubeObject, prefixed: boolean): Errors {
   const expected: readonly (readonly [string, string])[] = [
     ["controller-uid", uid],
     ["job-name", name],
-    ...(prefixed
-      ? ([
-          [UID_LABEL, uid],
-          [NAME_LABEL, name],
-        ] as const)
-      : []),
+    [UID_LABEL, uid],
+    [NAME_LABEL, name],
   ];
   const labels = templateLabels(templateOf(o));
   const has = expected.flatMap(([key, value]) => labelErrors(labels, key, value));
@@ -258,16 +255,12 @@ function wholeSpec(spec: JsonObject, options: PodOptions): Errors {
     ...(differs ? [mismatchError(template, "spec.template")] : []),
   ];
 }
-function jobErrors(o: KubeObject, options: PodOptions, prefixed: boolean): Errors {
-  const spec = specOf(o);
+function indexedNameErrors(o: KubeObject): Errors {
+  const [spec, name] = [specOf(o), o.metadata.name ?? ""];
   const completions = whole(spec, "completions");
-  const last = `${o.metadata.name ?? ""}-${Number(completions) - 1}`;
-  const unnamed = isIndexed(spec) && completions > 0 && dnsLabelErrors(last, false).length > 0;
-  return [
-    ...generatedErrors(o, prefixed),
-    ...wholeSpec(spec, options),
-    ...(unnamed ? [invalid("metadata.name", o.metadata.name ?? "", `will not able to create pod with invalid DNS label: ${last}`)] : []),
-  ];
+  const last = `${name}-${Number(completions) - 1}`;
+  const isInvalid = isIndexed(spec) && completions > 0 && dnsLabelErrors(last, false).length > 0;
+  return isInvalid ? [invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${last}`)] : NONE;
 }
 
 function completionErrors(spec: JsonObject, old: JsonObject): Errors {
@@ -282,14 +275,11 @@ function dumpImmutable(spec: JsonObject, old: JsonObject, name: string): Errors 
   const same = equalJson(now ?? null, before ?? null);
   return same ? NONE : [invalid(`spec.${name}`, internalForm(now) as Json, "field is immutable")];
 }
-function updateErrors(o: KubeObject, old: KubeObject): Errors {
+function updateErrors(o: KubeObject, old: KubeObject, context?: RuleContext): Errors {
   const [spec, was] = [specOf(o), specOf(old)];
-  const tolerated = templateTolerance(templateOf(old));
+  const tolerated = podOptions(context, templateOf(old));
   const options = { ...tolerated, anySelectorValue: tolerated.anySelectorValue === true || selectorHasBadValue(child(was, "selector")) };
-  const had = templateLabels(templateOf(old)) ?? {};
   return [
-    ...metaOf(o),
-    ...jobErrors(o, options, had[NAME_LABEL] !== undefined && had[UID_LABEL] !== undefined),
     ...metaChangesOf(o, old),
     ...wholeSpec(spec, options),
     ...completionErrors(spec, was),
@@ -300,6 +290,7 @@ function updateErrors(o: KubeObject, old: KubeObject): Errors {
     ...immutable("spec.backoffLimitPerIndex", field(spec, "backoffLimitPerIndex"), field(was, "backoffLimitPerIndex")),
     ...immutable("spec.managedBy", field(spec, "managedBy"), field(was, "managedBy")),
     ...dumpImmutable(spec, was, "successPolicy"),
+    ...indexedNameErrors(o),
   ];
 }
 
@@ -312,7 +303,7 @@ export function jobSpecWarnings(spec: JsonObject, path: string): readonly string
 
 export const JOB: KindRules = {
   ownMetadata: "all",
-  create: (o) => [...metaOf(o), ...jobErrors(o, {}, true)],
+  create: (o, context) => [...metaOf(o), ...generatedErrors(o), ...wholeSpec(specOf(o), podOptions(context)), ...indexedNameErrors(o)],
   update: updateErrors,
   parts: { status: (o, old) => [...metaChangesOf(o, old), ...jobStatusErrors(o, old)] },
   warnings: (o, old) => {

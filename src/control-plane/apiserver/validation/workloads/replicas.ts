@@ -1,6 +1,7 @@
 import { dnsSubdomainErrors, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
 import type { PodOptions } from "../pods/options.ts";
-import { templateErrors, templateLabels, templateTolerance } from "../pods/template.ts";
+import { templateErrors, templateLabels } from "../pods/template.ts";
+import { podOptions } from "../pods/tolerated.ts";
 import { templateWarnings } from "../pods/warnings.ts";
 import { child, entries, optionalWhole, whole } from "../shared/read.ts";
 import { type Errors, nonNegative } from "../shared/rules.ts";
@@ -54,8 +55,8 @@ export const REPLICATION_CONTROLLER: KindRules = {
     prefix
       ? []
       : dnsSubdomainErrors(name, false).map((m) => m.replace(" characters", m.startsWith("must be no more") ? " bytes" : " characters")),
-  create: (o) => controllerErrors(o, {}),
-  update: (o, old) => controllerErrors(o, templateTolerance(templateOf(old))),
+  create: (o, context) => controllerErrors(o, podOptions(context)),
+  update: (o, old, context) => controllerErrors(o, podOptions(context, templateOf(old))),
   parts: { status: (o) => countErrors(o) },
   warnings: (o, old) => {
     if (old === undefined) return [...nameWarnings(o), ...templateWarnings(templateOf(o), "spec.template")];
@@ -76,8 +77,8 @@ function setErrors(o: KubeObject, options: PodOptions): Errors {
   ];
 }
 export const REPLICA_SET: KindRules = {
-  create: (o) => setErrors(o, {}),
-  update: (o, old) => [...setErrors(o, templateTolerance(templateOf(old))), ...selectorImmutable(specOf(o), specOf(old))],
+  create: (o, context) => setErrors(o, podOptions(context)),
+  update: (o, old, context) => [...setErrors(o, podOptions(context, templateOf(old))), ...selectorImmutable(specOf(o), specOf(old))],
   parts: { status: (o) => countErrors(o, "terminatingReplicas") },
   warnings: workloadWarnings,
 };

@@ -2,24 +2,35 @@ import {
   dnsLabelErrors,
   equalJson,
   type FieldError,
-  forbiddenField,
   invalid,
-  type Json,
   type JsonObject,
   type KubeObject,
   required,
 } from "../../../../kube/meta/index.ts";
+import { claimsText } from "../core/claim-text.ts";
 import { claimSpecWarnings } from "../core/claim-warnings.ts";
 import { claimSpecErrors } from "../core/claims.ts";
 import type { PodOptions } from "../pods/options.ts";
-import { templateErrors, templateLabels, templateMetaErrors, templateTolerance } from "../pods/template.ts";
+import { templateErrors, templateLabels, templateMetaErrors } from "../pods/template.ts";
+import { podOptions } from "../pods/tolerated.ts";
 import { templateWarnings } from "../pods/warnings.ts";
 import { internalForm, invalidDump, invalidSelector } from "../shared/internal-form.ts";
 import { isEmptySelector } from "../shared/labels.ts";
 import { metaChangesOf } from "../shared/meta-of.ts";
 import { child, field, objects, optionalWhole, text, whole } from "../shared/read.ts";
-import { type Errors, intOrPercent, intOrPercentNumber, label, NONE, nonNegative, notOverHundred, oneOf } from "../shared/rules.ts";
-import type { KindRules } from "../types.ts";
+import {
+  type Errors,
+  IMMUTABLE,
+  immutable,
+  intOrPercent,
+  intOrPercentNumber,
+  label,
+  NONE,
+  nonNegative,
+  notOverHundred,
+  oneOf,
+} from "../shared/rules.ts";
+import type { KindRules, RuleContext } from "../types.ts";
 import {
   alwaysErrors,
   boundedBy,
@@ -27,6 +38,7 @@ import {
   counters,
   isConvertible,
   mismatchError,
+  selectorImmutable,
   selectorRules,
   selects,
   specOf,
@@ -93,9 +105,7 @@ function templateRules(spec: JsonObject, options: SetOptions): Errors {
   const differs = !(selector !== undefined && isEmptySelector(selector)) && !selects(selector, templateLabels(template));
   return [
     ...(differs ? [mismatchError(template, "spec.template")] : []),
-    ...(options.anyTemplate ? [] : templateErrors(template, "spec.template", options.pods)),
-    // A second time, as in Kubernetes.
-    ...templateMetaErrors(template, "spec.template", options.pods),
+    ...(options.anyTemplate ? templateMetaErrors : templateErrors)(template, "spec.template", options.pods),
   ];
 }
 /** The template as its pods will have it: with a volume for each claim, and its own name. */
@@ -109,26 +119,21 @@ function withClaims(template: JsonObject, spec: JsonObject): JsonObject {
   return { ...template, spec: { ...pod, volumes: [...made, ...others] } };
 }
 
-const MUTABLE = [
-  "replicas",
-  "template",
-  "updateStrategy",
-  "minReadySeconds",
-  "ordinals",
-  "revisionHistoryLimit",
-  "persistentVolumeClaimRetentionPolicy",
-];
-const FIXED =
-  "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
-const fixedPart = (spec: JsonObject): Json => Object.fromEntries(Object.entries(spec).filter(([k]) => !MUTABLE.includes(k)));
-
-function updateErrors(o: KubeObject, old: KubeObject): Errors {
-  const pods = templateTolerance(templateOf(old));
-  const broken = specErrors(specOf(old), { update: true, anyTemplate: false, pods }).length > 0;
+function immutableErrors(spec: JsonObject, old: JsonObject): Errors {
+  const areClaimsEqual = equalJson(field(spec, "volumeClaimTemplates") ?? null, field(old, "volumeClaimTemplates") ?? null);
   return [
-    ...specErrors(specOf(o), { update: true, anyTemplate: broken, pods }),
-    ...(equalJson(fixedPart(specOf(o)), fixedPart(specOf(old))) ? [] : [forbiddenField("spec", FIXED)]),
+    ...selectorImmutable(spec, old),
+    ...(areClaimsEqual
+      ? NONE
+      : [{ ...invalid("spec.volumeClaimTemplates", null, IMMUTABLE), value: claimsText(objects(spec, "volumeClaimTemplates")) }]),
+    ...["serviceName", "podManagementPolicy"].flatMap((name) => immutable(`spec.${name}`, text(spec, name), text(old, name))),
   ];
+}
+
+function updateErrors(o: KubeObject, old: KubeObject, context?: RuleContext): Errors {
+  const pods = podOptions(context, templateOf(old));
+  const broken = specErrors(specOf(old), { update: true, anyTemplate: false, pods }).length > 0;
+  return [...specErrors(specOf(o), { update: true, anyTemplate: broken, pods }), ...immutableErrors(specOf(o), specOf(old))];
 }
 
 const COUNTERS = [
@@ -166,7 +171,7 @@ function warnings(o: KubeObject, old: KubeObject | undefined): readonly string[]
 export const STATEFUL_SET: KindRules = {
   name: dnsLabelErrors,
   ownMetadata: "parts",
-  create: (o) => specErrors(specOf(o), { update: false, anyTemplate: false, pods: {} }),
+  create: (o, context) => specErrors(specOf(o), { update: false, anyTemplate: false, pods: podOptions(context) }),
   update: updateErrors,
   parts: { status: statusErrors },
   warnings,
