@@ -179,7 +179,7 @@ const volumeErrors = (o: KubeObject, old: KubeObject | undefined): Errors => [..
 function updateErrors(o: KubeObject, old: KubeObject): Errors {
   const [spec, was] = [specOf(o), specOf(old)];
   const [now, before] = [sourceOf(spec, was), sourceOf(was, was)];
-  const errors: FieldError[] = [...volumeErrors(o, old), ...mountErrors(o), ...volumeErrors(o, old)];
+  const errors: FieldError[] = [...volumeErrors(o, old), ...mountErrors(o)];
   if (!equalJson(now, before)) {
     const why = "spec.persistentvolumesource is immutable after creation";
     errors.push(forbiddenField("spec.persistentvolumesource", `${why}\n${jsonDiff(before, now)}`));

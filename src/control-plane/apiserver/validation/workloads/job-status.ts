@@ -133,7 +133,8 @@ function podErrors(c: Change): Errors {
   const errors: FieldError[] = [];
   if ((changes(c, finished) || moved(c, "terminating")) && terminating > 0 && finished(c.now))
     errors.push(invalid("status.terminating", terminating, "terminating>0 is invalid for finished job"));
-  if (moved(c, "ready", "active") && ready > active) errors.push(invalid("status.ready", ready, "cannot set more ready pods than active"));
+  if (moved(c, "ready", "active") && has(c.now, "ready") && ready > active)
+    errors.push(invalid("status.ready", ready, "cannot set more ready pods than active"));
   return errors;
 }
 const successErrors = (c: Change): Errors => {
