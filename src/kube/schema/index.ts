@@ -1,6 +1,6 @@
 export { type Body, parsedYamlBody, readBody, valueBody } from "./body.ts";
 export { applySchemaDefaults } from "./custom/defaults.ts";
-export { coerceEmbedded } from "./custom/embedded.ts";
+export { coerceEmbedded, repairMetadata } from "./custom/embedded.ts";
 export { CustomKind } from "./custom/kind.ts";
 export { prune, pruneNulls } from "./custom/prune.ts";
 export { additionalNode, type SchemaRule, type Structural, structuralOf, type ValueChecks } from "./custom/structural.ts";

@@ -51,3 +51,24 @@ test("repeated keys are told first, also where everything is kept", () => {
 test("whole numbers are exact to 64 bits and others are numbers", () => {
   expect(encodeJson(decode('{"free":{"a":9007199254740993,"b":1.0,"c":1e2}}').object)).toContain('"a":9007199254740993,"b":1,"c":100');
 });
+
+const HEADER = { apiVersion: "a/v1", kind: "A" };
+const METADATA = { name: "n", unknown: "u" };
+test.each([
+  ["the whole resource", { default: { ...HEADER, metadata: METADATA } }, undefined],
+  ["its metadata", { properties: { metadata: { type: "object", default: METADATA } } }, HEADER],
+  [
+    "a field of its metadata",
+    { properties: { metadata: { type: "object", properties: { unknown: { type: "string", default: "u" } } } } },
+    { ...HEADER, metadata: { name: "n" } },
+  ],
+])("a default for %s gives an embedded resource no unknown metadata", (_, schema, inner) => {
+  const embedded = { type: "object", "x-kubernetes-embedded-resource": true, ...schema };
+  const kind = new CustomKind(WIDGET.gvk, {
+    ...WIDGET.source,
+    schema: () => structuralOf({ type: "object", properties: { inner: embedded } } as never),
+  });
+  const object = structuredClone({ apiVersion: "example.com/v1", kind: "Widget", metadata: {}, ...(inner && { inner }) });
+  kind.applyDefaults(object);
+  expect(object.inner).toEqual({ ...HEADER, metadata: { name: "n" } });
+});

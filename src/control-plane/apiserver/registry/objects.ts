@@ -8,7 +8,15 @@ import {
   type ObjectMeta,
   setKey,
 } from "../../../kube/meta/index.ts";
-import { applyDefaults, decodeStoredJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.ts";
+import {
+  applyDefaults,
+  decodeStoredJson,
+  type FieldSchema,
+  type KindSchema,
+  mirrorAliases,
+  repairMetadata,
+  zeroOf,
+} from "../../../kube/schema/index.ts";
 import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.ts";
 import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
 import type { Abortable, ResourceRow, ServedVersion, StoredAs } from "../resources/index.ts";
@@ -122,7 +130,12 @@ const unreadable = (value: Bytes): Error =>
     `a stored object is encrypted as ${encryptedBy(value)}, and cannot be read: no provider of spec.encryptionConfig has this key, or its KMS plugin fails`,
   );
 /** As it is stored, in whatever version. */
-export const parseStored = (value: Bytes): KubeObject => decodeStoredJson(asBuffer(value).toString("utf8"));
+export function parseStored(value: Bytes): KubeObject {
+  const object = decodeStoredJson(asBuffer(value).toString("utf8"));
+  // Old releases of Kubernetes stored a custom object's metadata unchecked, and every client would fail to decode its list.
+  if (!isComplete(value) && object.metadata !== undefined) object.metadata = repairMetadata(object.metadata as Json) as ObjectMeta;
+  return object;
+}
 const HEAD: ReadonlySet<string> = new Set(["kind", "apiVersion", "metadata"]);
 const printed = new WeakMap<KindSchema, readonly FieldSchema[]>();
 /** The cache key is the schema, which can change for a custom kind. */

@@ -63,6 +63,9 @@ function coercedMetadata(field: Json, at: string, c: Coercion): Json {
     return isObject(field) ? validFields(field) : field;
   }
 }
+/** Returns metadata that no request has checked, such as that of a default or of another writer, without its unknown and malformed fields. */
+export const repairMetadata = (metadata: Json): Json => coercedMetadata(metadata, "metadata", { dropInvalid: true, unknown: [] });
+
 /** Field by field: what can be read stays. */
 function validFields(metadata: JsonObject): JsonObject {
   const kept: JsonObject = {};
