@@ -53,7 +53,7 @@ export const DECISIONS: readonly Decision[] = [
   served("MatchLabelKeysInPodAffinity", "MatchLabelKeysInPodTopologySpread", "MatchLabelKeysInPodTopologySpreadSelectorMerge"),
   served("NodeInclusionPolicyInPodTopologySpread", "StorageCapacityScoring", "VolumeLimitScaling"),
   served("DynamicResourceAllocation", "DRAAdminAccess", "DRAConsumableCapacity", "DRADeviceBindingConditions", "DRADeviceTaintRules"),
-  served("DRADeviceTaints", "DRAExtendedResource", "DRAFractionalCapacityRange", "DRAPartitionableDevices", "DRAPrioritizedList"),
+  served("DRADeviceTaints", "DRAExtendedResource", "DRAPartitionableDevices", "DRAPrioritizedList"),
   served("DRAResourceClaimDeviceStatus", "DRAResourceClaimGranularStatusAuthorization", "DRASchedulerFilterTimeout"),
   // Pods and nodes.
   served(

@@ -10,8 +10,12 @@ const VERSION_FILE = "staging/src/k8s.io/component-base/version/base.go";
 
 interface ListedGate {
   readonly name: string;
-  readonly versionedSpecs: readonly { readonly default: boolean; readonly version: string }[];
+  readonly versionedSpecs: readonly { readonly default: boolean; readonly version: string; readonly minCompatibilityVersion?: string }[];
 }
+const minorOf = (version: string): number => Number(version.split(".")[1]);
+/** By default a release stays compatible with the one before it, so a spec that needs its own minor applies one release later. */
+const firstMinorOf = ({ version, minCompatibilityVersion }: ListedGate["versionedSpecs"][number]): number =>
+  Math.max(minorOf(version), minCompatibilityVersion === undefined ? 0 : minorOf(minCompatibilityVersion) + 1);
 
 const [, minorText] = /DefaultKubeBinaryVersion = "1\.(\d+)"/.exec(readText(checkout, VERSION_FILE)) ?? [];
 export const minor = Number(assertDefined(minorText, `the version in ${VERSION_FILE}`));
@@ -19,7 +23,7 @@ export const minor = Number(assertDefined(minorText, `the version in ${VERSION_F
 const defaults = Object.fromEntries(
   readYaml<readonly ListedGate[]>(checkout, GATE_LIST).map(({ name, versionedSpecs }) => {
     const changes = versionedSpecs.filter((spec, i) => spec.default !== versionedSpecs[i - 1]?.default);
-    return [name, changes.map((spec) => [Number(spec.version.split(".")[1]), spec.default])];
+    return [name, changes.map((spec) => [firstMinorOf(spec), spec.default])];
   }),
 );
 export const gates: Output = {

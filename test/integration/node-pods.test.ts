@@ -1,12 +1,15 @@
 // What a node of ours gives to pods beyond containers, volumes and services, as docs/nodes/features.md says it.
 import { execFileSync, spawn } from "node:child_process";
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { RESOURCES } from "../../src/kube/api/index.ts";
 import { cgroups } from "../../src/lib/host/cgroups/index.ts";
+import { makeCa } from "../../src/lib/pki/index.ts";
 import { lacks } from "../kit/needs.ts";
 import { IDLE, missingForNodeCluster, NodeCluster, pod } from "../kit/node-cluster.ts";
+import { issuedStatus } from "../kit/pod-signer.ts";
 import { until } from "../kit/until.ts";
 import { TestPlugin } from "../node/devices/plugin.ts";
 
@@ -47,6 +50,37 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     expect(own.length).toBeGreaterThan(0);
     await cluster.api.delete(pods, "own-root", "own-user");
     await until("nothing stays mounted", async () => !mappedPlaces().some((place) => own.includes(place)));
+  });
+
+  test("get a certificate from their signer, and its trust bundle", async () => {
+    const { clusterTrustBundles, podCertificateRequests } = RESOURCES;
+    const [ca, nextCa, signerName, bundleName] = [makeCa(), makeCa(), "example.com/pods", "example.com:pods:ca"];
+    const bundleOf = (trustBundle: string) => ({
+      apiVersion: "certificates.k8s.io/v1",
+      kind: "ClusterTrustBundle",
+      metadata: { name: bundleName },
+      spec: { signerName, trustBundle },
+    });
+    const sources = [
+      { podCertificate: { signerName, keyType: "ECDSAP256", credentialBundlePath: "bundle.pem" } },
+      { clusterTrustBundle: { signerName, labelSelector: {}, path: "ca.pem" } },
+    ];
+    const container = { ...IDLE, volumeMounts: [{ name: "tls", mountPath: "/tls" }] };
+    const spec = { securityContext: { runAsUser: 101 }, volumes: [{ name: "tls", projected: { sources } }] };
+    await cluster.api.apply(bundleOf(ca.certPem), pod("certified", container, { spec }));
+    const request = await until("the node has sent a request", async () => (await cluster.api.list(podCertificateRequests))[0]);
+    await cluster.api.patch(podCertificateRequests, `${request.metadata.name}/status`, { status: issuedStatus(ca, request, Date.now()) });
+    await cluster.api.untilPodsReady("certified");
+
+    const bundle = await cluster.inPod("certified", "cat /tls/bundle.pem");
+    const certificate = new X509Certificate(bundle);
+    expect(certificate.checkPrivateKey(createPrivateKey(bundle))).toBe(true);
+    expect(certificate.verify(new X509Certificate(await cluster.inPod("certified", "cat /tls/ca.pem")).publicKey)).toBe(true);
+    expect(await cluster.inPod("certified", "ls -lnL /tls/bundle.pem")).toMatch(/^-rw------- +1 101 /);
+    await cluster.api.apply(bundleOf(nextCa.certPem));
+    await until("the pod has the new CA", async () => (await cluster.inPod("certified", "cat /tls/ca.pem")) === nextCa.certPem);
+    await cluster.api.delete(pods, "certified");
+    await cluster.api.delete(clusterTrustBundles, bundleName);
   });
 
   test("cannot use the store, in the machine's own network neither", async () => {

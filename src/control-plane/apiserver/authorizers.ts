@@ -1,4 +1,4 @@
-import type { Clock, Log, Soon } from "../../lib/host/index.ts";
+import { type Clock, type Log, type Soon, whenAvailable } from "../../lib/host/index.ts";
 import { AuthenticationConfigError } from "./authentication/index.ts";
 import { type AuthorizerConfig, WebhookAuthorizer, WebhookMeasures } from "./authorization/index.ts";
 import { type Attributes, type Authorizer, type Decision, decide, masters, type Rules } from "./chain/index.ts";
@@ -29,6 +29,16 @@ const CONSTANT: Readonly<Record<"AlwaysAllow" | "AlwaysDeny", Authorizer>> = {
     rulesFor: () => ({ ...EVERYTHING, resourceRules: [], nonResourceRules: [] }),
   },
 };
+
+/** A refusal lists the reasons of all authorizers, so each begins with the name of its own. */
+function withNamedReason(authorizer: Authorizer, name: string): Authorizer {
+  const addName = (decision: Decision): Decision =>
+    decision.kind === "none" && decision.reason !== "" ? { ...decision, reason: `${name}: ${decision.reason}` } : decision;
+  return {
+    authorize: (attributes) => whenAvailable(authorizer.authorize(attributes), addName),
+    rulesFor: (user, namespace) => authorizer.rulesFor(user, namespace),
+  };
+}
 
 /** Authorizers that can be replaced. A request ends with those that it began with. */
 class Replaceable implements Authorizer {
@@ -81,8 +91,11 @@ export function orderedAuthorizers(
   const measures = new WebhookMeasures();
   const made = (all: readonly ConfiguredAuthorizer[]): readonly Authorizer[] =>
     all.map((one) => {
-      if (one.kind === "Webhook") return new WebhookAuthorizer(one, one.at, { clock, log, measures });
-      return { ...CONSTANT, Node: own.node, RBAC: own.rbac }[one.kind];
+      const authorizer =
+        one.kind === "Webhook"
+          ? new WebhookAuthorizer(one, one.at, { clock, log, measures })
+          : { ...CONSTANT, Node: own.node, RBAC: own.rbac }[one.kind];
+      return withNamedReason(authorizer, ("name" in one ? one.name : undefined) ?? one.kind.toLowerCase());
     });
   const configured = new Replaceable(made(authorization));
   const useAuthorization = (all: readonly ConfiguredAuthorizer[]): void => {

@@ -80,6 +80,16 @@ test("health changes what pods can get, and a plugin that ends leaves nothing", 
   expect(await idsOf(pod, "c")).toBe("c");
 });
 
+test("a container's status shows the health of its devices", async () => {
+  const pod = podOf("pod", { c: 1 });
+  await devices.allocate(pod);
+  const resourceID = (await idsOf(pod, "c")) ?? "none";
+  const readStatuses = () => pod.spec.containers.flatMap((container) => devices.resourceStatuses(pod, container));
+  expect(readStatuses()).toEqual([{ name: RESOURCE, resources: [{ resourceID, health: "Healthy" }] }]);
+  plugin.setHealth(resourceID, "Unhealthy");
+  await until("it is unhealthy", () => readStatuses()[0]?.resources?.[0]?.health === "Unhealthy");
+});
+
 test("a node that starts anew knows who has what, and waits for its plugins", async () => {
   const pod = podOf("pod", { c: 1 });
   await devices.allocate(pod);

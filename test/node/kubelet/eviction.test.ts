@@ -74,6 +74,14 @@ describe("a pod may write", () => {
       "Pod ephemeral local storage usage exceeds the total limit of containers 4Mi. ",
     );
   });
+  test("in a sidecar no more than the sidecar's own limit", () => {
+    const limit = (amount: string) => ({ resources: { limits: { "ephemeral-storage": amount } } });
+    const spec = {
+      initContainers: [{ name: "a", restartPolicy: "Always", ...limit("1Mi") }],
+      containers: [{ name: "b", ...limit("8Mi") }],
+    };
+    expect(storageFault(loadOf("p", spec, { disk: 2 }))?.message).toBe('Container a exceeded its local ephemeral storage limit "1Mi". ');
+  });
 });
 
 test("a pod over its own limit goes before one that a short node picks, and the node then looks again", async () => {

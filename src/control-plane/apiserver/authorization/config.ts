@@ -15,7 +15,8 @@ export interface AccessWebhook {
   readonly deniesWithoutAnswer: boolean;
   readonly conditions: readonly Rule[];
 }
-export type AuthorizerConfig = { readonly kind: "Node" } | { readonly kind: "RBAC" } | ({ readonly kind: "Webhook" } & AccessWebhook);
+/** The name begins an authorizer's reason for a refusal. By default it is the kind in lower case. */
+export type AuthorizerConfig = { readonly kind: "Node" | "RBAC"; readonly name?: string } | ({ readonly kind: "Webhook" } & AccessWebhook);
 
 /** The authorizers of an AuthorizationConfiguration (Kubernetes 1.36), in their order. Throws AuthenticationConfigError. */
 export function parseAuthorization(text: string, file: string): readonly AuthorizerConfig[] {
@@ -46,7 +47,7 @@ function authorizerOf(authorizer: Section, name: string): AuthorizerConfig {
   if (type !== "Node" && type !== "RBAC")
     return authorizer.refuseField("type", `${type}: ${OTHERS.get(type) ?? "write Node, RBAC or Webhook"}`);
   if (authorizer.has("webhook")) authorizer.refuseField("webhook", `leave it out, or write type: Webhook; ${type} asks none`);
-  return { kind: type };
+  return { kind: type, name };
 }
 
 const WEBHOOK_KEYS = [

@@ -1,5 +1,5 @@
 import type { Pod, PodCertificateRequest } from "../../../kube/api/index.ts";
-import { failure, notFound, quote } from "../../../kube/meta/index.ts";
+import { quote, StatusError } from "../../../kube/meta/index.ts";
 import type { AdmissionRequest } from "../admission/index.ts";
 import type { RestrictionParts } from "./node-permission.ts";
 import { readObject } from "./read-object.ts";
@@ -9,9 +9,13 @@ const mountsSigner = ({ spec }: Pod, signerName: string): boolean =>
   (spec.volumes ?? []).some((volume) => volume.projected?.sources?.some((source) => source.podCertificate?.signerName === signerName));
 
 /** A missing object or another UID may be the cache's lag, so the node gets an error that it retries instead of a refusal. */
-function rejectMissing(resource: string, name: string): never {
-  throw notFound({ group: "", resource }, name);
+function rejectForNow(message: string): never {
+  throw new StatusError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, code: 500 });
 }
+const rejectMissing = (kind: string, name: string, namespace?: string): never =>
+  rejectForNow(
+    `while retrieving ${kind} ${quote(namespace === undefined ? name : `${namespace}/${name}`)} named in the PodCertificateRequest: ${kind.replace(" ", "")} ${quote(name)} not found`,
+  );
 
 /**
  * Returns why a node may not create this PodCertificateRequest, or undefined if it may. Signers rely on the pod, service account and node
@@ -27,7 +31,7 @@ export async function podCertificateFault(
   const { spec } = object as unknown as PodCertificateRequest;
   const podName = quote(`${namespace}/${spec.podName}`);
   const checkUid = (named: string, stored: string, mismatch: string): void => {
-    if (named !== stored) throw failure("InternalError", `PodCertificateRequest for pod ${podName} ${mismatch}`);
+    if (named !== stored) rejectForNow(`PodCertificateRequest for pod ${podName} ${mismatch}`);
   };
 
   if (spec.nodeName !== nodeName)
@@ -39,7 +43,7 @@ export async function podCertificateFault(
     `names node UID ${quote(spec.nodeUID)}, inconsistent with the running node (${quote(node.metadata.uid)})`,
   );
 
-  const pod = (await readObject(reader, "pods", { namespace, name: spec.podName })) ?? rejectMissing("pod", spec.podName);
+  const pod = (await readObject(reader, "pods", { namespace, name: spec.podName })) ?? rejectMissing("pod", spec.podName, namespace);
   checkUid(
     spec.podUID,
     pod.metadata.uid,
@@ -52,7 +56,7 @@ export async function podCertificateFault(
   const podAccount = pod.spec.serviceAccountName ?? "";
   if (name !== podAccount)
     return `PodCertificateRequest for pod ${podName} contains serviceAccountName (${quote(name)}) that differs from running pod (${quote(podAccount)})`;
-  const account = (await readObject(reader, "serviceAccounts", { namespace, name })) ?? rejectMissing("serviceaccount", name);
+  const account = (await readObject(reader, "serviceAccounts", { namespace, name })) ?? rejectMissing("service account", name, namespace);
   checkUid(
     uid,
     account.metadata.uid,

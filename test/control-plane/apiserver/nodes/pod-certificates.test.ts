@@ -52,7 +52,7 @@ describe("a node", () => {
   test.each([
     ["another node", { nodeName: "n2" }, 403, 'which is not the requesting node "n1"'],
     ["another UID of the node", { nodeUID: "x" }, 500, 'names node UID "x"'],
-    ["a missing pod", { podName: "none" }, 404, '"none" not found'],
+    ["a missing pod", { podName: "none" }, 500, '"none" not found'],
     ["another UID of the pod", { podUID: "x" }, 500, 'contains pod UID ("x")'],
     ["another node's pod", { podName: "foreign" }, 403, 'is not running on node "n1"'],
     ["a mirror pod", { podName: "mirror" }, 403, "is a mirror pod"],

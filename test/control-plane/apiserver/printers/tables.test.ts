@@ -81,6 +81,7 @@ function inputs(): readonly (readonly [string, GroupVersionKind, KubeObject])[] 
     }),
   );
   const golden = goldenObjects().flatMap(({ name, json }) => {
+    if (name.endsWith(".WatchEvent")) return []; // it has no apiVersion
     const parsed = JSON.parse(json) as KubeObject;
     const gvk = { ...(parseApiVersion(parsed.apiVersion) ?? { group: "", version: "" }), kind: parsed.kind };
     const schema = kindSchema(gvk);

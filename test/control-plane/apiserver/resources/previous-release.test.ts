@@ -35,16 +35,6 @@ test("an HPA has no generation there, and cannot scale to zero", async () => {
   expect((await refusalOf(scalers.patch("h", "merge", { spec: { minReplicas: 0 } }))).message).toContain("greater than or equal to 1");
 });
 
-test("fractions in a capacity's valid values are rounded up there", async () => {
-  const capacity = { share: { value: "1", requestPolicy: { default: "100m", validValues: ["100m", "200m"] } } };
-  const devices = [{ name: "d", allowMultipleAllocations: true, capacity }];
-  const slice = {
-    metadata: { name: "s" },
-    spec: { driver: "gpu.example.com", allNodes: true, pool: { name: "p", resourceSliceCount: 1 }, devices },
-  };
-  expect((await refusalOf(client.resource(RESOURCES.resourceSlices).create(slice))).message).toContain('Duplicate value: "1"');
-});
-
 test("metrics.k8s.io has only v1beta1 there", async () => {
   api.api.serveGroup({ group: "metrics.k8s.io", resources: [], read: async () => ({ code: 200, body: {} }) });
   const { versions } = await client.json<{ versions: { version: string }[] }>({ method: "GET", path: "/apis/metrics.k8s.io" });

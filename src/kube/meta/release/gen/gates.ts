@@ -52,7 +52,7 @@ export const GATE_DEFAULTS = {
   "DRADeviceTaintRules": [[35,false],[37,true]],
   "DRADeviceTaints": [[33,false],[36,true]],
   "DRAExtendedResource": [[34,false],[36,true]],
-  "DRAFractionalCapacityRange": [[37,false],[37,true]],
+  "DRAFractionalCapacityRange": [[37,false],[38,true]],
   "DRAListTypeAttributes": [[36,false]],
   "DRANodeAllocatableResources": [[36,false]],
   "DRAOptionalNodeOperations": [[37,false]],
