@@ -23,6 +23,7 @@ export { evaluate } from "./evaluate.ts";
 export { fromJson, fromSchema, toJson } from "./json.ts";
 export { AUTHORIZER, authorizerValue, RESOURCE_CHECK, requestResourceValue } from "./libraries/authorizer.ts";
 export { QUANTITY, quantityValue } from "./libraries/quantities.ts";
+export { compileRegex } from "./libraries/regex.ts";
 export { semverValue } from "./libraries/semvers.ts";
 export { CALL_COST_MAX, OBJECT_COST_MAX, RULE_ESTIMATE_MAX, SCHEMA_ESTIMATE_MAX } from "./limits.ts";
 export { declTypeOf, maxCardinality } from "./schema.ts";

@@ -4,8 +4,6 @@ export const RETRY_MS = 250;
 export const REMAINING_POLL_MS = 500;
 /** Kubernetes: how long its controller waits for the objects before it reports them in the condition. */
 export const REMAINING_TELL_MS = 60_000;
-/** Regular expressions of schemas that are kept compiled, over all kinds. */
-export const PATTERNS_CACHED_MAX = 1_000;
 /** Kubernetes: fields of a version that selectors may name. */
 export const SELECTABLE_FIELDS_MAX = 8;
 /** Kubernetes: bytes of a message that an expression made. */

@@ -6,7 +6,7 @@ import type { ResourceRow } from "../resources/index.ts";
  * Stands for the code and the tables that write the documents of version 3. Clients keep a document for a year, so each change to its
  * text has to change its hash. `hashes.test.ts` fails until this is the digest of today's documents.
  */
-export const DOCUMENTS_DIGEST = "173b02428f0e8a4f2b5b35b2c735565cd613487baf9c7cddbb7ac92064b1550f";
+export const DOCUMENTS_DIGEST = "99d6bd9f866f1e34fbeb071799293e8de8cd16f950b5eb75a99c5ca9257cde5d";
 
 export const etagOf = (body: Bytes | string): string => createHash("sha512").update(body).digest("hex").toUpperCase();
 

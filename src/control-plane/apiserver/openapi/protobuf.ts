@@ -1,4 +1,5 @@
 import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import { encodeYaml } from "../../../kube/schema/index.ts";
 import { Writer } from "../../../lib/wire/index.ts";
 
 /**
@@ -32,8 +33,11 @@ const either: Write = (w, field, value) => {
 const texts: Write = (w, field, value) => {
   for (const one of listOf(value)) w.uint32(tag(field, 2)).string(String(one));
 };
-/** Any {2: YAML text}; JSON is YAML. */
-const any: Write = (w, field, value) => nested(w, field, () => w.uint32(tag(2, 2)).string(`${encodeJson(value)}\n`));
+/** Any {2: YAML text}. It is block YAML as in Kubernetes, because some clients compare the text. */
+const any: Write = (w, field, value) => nested(w, field, () => w.uint32(tag(2, 2)).string(yamlOf(value)));
+/** Writing YAML is slow, and a document repeats a few hundred values thousands of times. */
+const yamlOf = (value: Json): string => yamlByJson.getOrInsertComputed(encodeJson(value), () => encodeYaml(value));
+const yamlByJson = new Map<string, string>();
 const list =
   (one: Write): Write =>
   (w, field, value) => {
@@ -246,5 +250,6 @@ const documentV3: Message = {
 export function encodeDocument(document: JsonObject, dialect: 2 | 3): Uint8Array {
   const w = Writer.create();
   writeMessage(w, dialect === 2 ? documentV2 : documentV3, document);
+  yamlByJson.clear();
   return w.finish();
 }

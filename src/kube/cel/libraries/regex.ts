@@ -20,7 +20,7 @@ export function compileRegex(pattern: string): RE2JS | CelError {
 }
 /** Patterns compiled last; a pure function remembered. */
 const recent = new Map<string, RE2JS | CelError>();
-const PATTERNS_MAX = 500;
+const PATTERNS_MAX = 1_500;
 
 const matches = (text: CelValue | undefined, pattern: CelValue | undefined): Result => {
   if (typeof text !== "string" || typeof pattern !== "string") return NO_SUCH_OVERLOAD;

@@ -203,9 +203,25 @@ property([SCHEMAS, VALUES])("the validator agrees with a plain reference", (prop
   expect(validateValue(schema(props), value, "").isValid).toBe(reference(props, value));
 });
 
-property([SCHEMAS, VALUES])("an object that did not change stays storable, whatever its schema has become", (props, value) => {
+property([SCHEMAS, VALUES])("a list that did not change stays storable, whatever the schema of its items has become", (items, value) => {
+  const node = schema({ type: "array", items });
+  expect(validateValue(node, [value], "", new Correlated([value], [structuredClone(value)], node)).isValid).toBe(true);
+});
+
+const ITEM = { type: "object", properties: { id: { type: "integer" }, v: { type: "string" } } };
+const SHORT = { type: "array", maxItems: 1, items: ITEM };
+const KEYED = { ...SHORT, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["id"] };
+const SMALL = { ...ITEM, maxProperties: 1, "x-kubernetes-preserve-unknown-fields": true };
+test.for<[string, JsonObject, Json, Json, boolean]>([
+  ["a list with keys in another order", KEYED, [{ id: 1 }, { id: 2 }], [{ id: 2 }, { id: 1 }], true],
+  ["a list with keys that has another item", KEYED, [{ id: 1 }, { id: 2 }], [{ id: 1 }, { id: 3 }], false],
+  ["a list with keys that has a changed item", KEYED, [{ id: 1 }, { id: 2 }], [{ id: 2, v: "a" }, { id: 1 }], false],
+  ["an atomic list in another order", SHORT, [{ id: 1 }, { id: 2 }], [{ id: 2 }, { id: 1 }], false],
+  ["an unchanged object", SMALL, { id: 1, v: "a" }, { id: 1, v: "a" }, true],
+  ["an unchanged object with a field that has no schema", SMALL, { id: 1, x: "a" }, { id: 1, x: "a" }, false],
+])("ratcheting of %s is as in Kubernetes", ([, props, old, now, isValid]) => {
   const node = schema(props);
-  expect(validateValue(node, value, "", new Correlated(value, structuredClone(value), node)).isValid).toBe(true);
+  expect(validateValue(node, now, "", new Correlated(now, old, node)).isValid).toBe(isValid);
 });
 
 test("an invalid field may stay while another one changes, and may not become another invalid one", () => {

@@ -117,7 +117,7 @@ test("the second version's protobuf holds its paths, types and extensions where 
   expect(texts(inside(port, 2, 25, 1, 1))).toEqual(["containerPort", "hostIP", "hostPort", "name", "protocol"]);
   const pod = inside(bytes, 9, 1).find((d) => texts(inside(d, 1))[0] === "io.k8s.api.core.v1.Pod") as Uint8Array;
   expect(texts(inside(pod, 2, 31, 1))).toEqual(["x-kubernetes-group-version-kind"]);
-  expect(JSON.parse(texts(inside(pod, 2, 31, 2, 2))[0] as string)).toEqual([{ group: "", version: "v1", kind: "Pod" }]);
+  expect(texts(inside(pod, 2, 31, 2, 2))).toEqual(['- group: ""\n  kind: Pod\n  version: v1\n']);
 });
 test("the third version's protobuf holds patch's parameters and a field's default", () => {
   const group = groupOf("api/v1", builtinRows);

@@ -1,6 +1,6 @@
+import { CelError, compileRegex } from "../../../../kube/cel/index.ts";
 import { equalJson, type FieldError, forbiddenField, invalid, isObject, required, textOf } from "../../../../kube/meta/index.ts";
 import { pushAll } from "../../../../lib/base/index.ts";
-import { compiledPattern } from "../values/validator.ts";
 import { additionalOf, isSet, itemsOf, type Props, propsIn, schemasOf, text } from "./props.ts";
 
 /** Checks that a schema is structural: each value's type is declared once, outside of anyOf and the like, which may only restrict it. */
@@ -125,8 +125,9 @@ function valueErrors(s: Props, skip: { readonly anyOf: boolean; readonly allOf: 
   for (const [i, p] of propsIn(s["oneOf"]).entries()) pushAll(errors, nestedErrors(p, none, `${path}.oneOf[${i}]`));
   if (isObject(s["not"])) pushAll(errors, nestedErrors(s["not"], none, `${path}.not`));
   const pattern = text(s, "pattern");
-  if (pattern !== "" && compiledPattern(pattern) === undefined)
-    errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: error parsing regexp: \`${pattern}\``));
+  const compiled = pattern === "" ? undefined : compileRegex(pattern);
+  if (compiled instanceof CelError)
+    errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${compiled.message}`));
   return errors;
 }
 const FORBIDDEN: readonly (readonly [string, string])[] = [

@@ -17,8 +17,19 @@ export class Correlated {
   }
 
   isUnchanged(): boolean {
-    this.#equal ??= equalJson(this.value, this.old);
+    this.#equal ??= this.#compare();
     return this.#equal;
+  }
+  /** As in Kubernetes, the order of a list with keys does not count, and an object with a field that has no schema has always changed. */
+  #compare(): boolean {
+    const { value, old, schema } = this;
+    if (isObject(value) && isObject(old)) {
+      const names = Object.keys(value);
+      return names.length === Object.keys(old).length && names.every((name) => this.key(name)?.isUnchanged());
+    }
+    if (schema.listType === "map" && Array.isArray(value) && Array.isArray(old))
+      return value.length === old.length && value.every((_, i) => this.index(i)?.isUnchanged());
+    return equalJson(value, old);
   }
   /** undefined: it is new, or of no schema. */
   key(name: string): Correlated | undefined {

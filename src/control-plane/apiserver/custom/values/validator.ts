@@ -1,7 +1,6 @@
-import { RE2JS } from "re2js";
+import { CelError, compileRegex } from "../../../../kube/cel/index.ts";
 import { encodeJson, equalJson, isObject, type Json, type JsonObject } from "../../../../kube/meta/index.ts";
 import { additionalNode, type Structural, type ValueChecks } from "../../../../kube/schema/index.ts";
-import { PATTERNS_CACHED_MAX } from "../limits.ts";
 import type { Correlated } from "./correlation.ts";
 import { fitsFormat, formatOf, isStringFormat } from "./formats.ts";
 import { checkNumber } from "./numbers.ts";
@@ -163,24 +162,11 @@ function runesOf(text: string): number {
   return runes;
 }
 
-/** Go's expressions, which take linear time whatever they are matched with. */
-const patterns = new Map<string, RE2JS | undefined>();
-export function compiledPattern(pattern: string): RE2JS | undefined {
-  if (patterns.has(pattern)) return patterns.get(pattern);
-  if (patterns.size >= PATTERNS_CACHED_MAX) patterns.clear();
-  const compiled = compile(pattern);
-  patterns.set(pattern, compiled);
-  return compiled;
+/** A new definition with an invalid pattern is refused, and in an older one that pattern matches nothing. */
+function matchesPattern(pattern: string, value: string): boolean {
+  const compiled = compileRegex(pattern);
+  return !(compiled instanceof CelError) && compiled.matcher(value).find();
 }
-function compile(pattern: string): RE2JS | undefined {
-  try {
-    return RE2JS.compile(pattern);
-  } catch {
-    // Not an expression: definitions with such are refused, older ones match nothing.
-    return undefined;
-  }
-}
-const matchesPattern = (pattern: string, value: string): boolean => compiledPattern(pattern)?.matcher(value).find() ?? false;
 
 function numberResult(schema: Structural, format: string, value: number | bigint, path: string): Result {
   const isAlone = !schema.isIntOrString && (schema.type === "integer" || schema.type === "number");
