@@ -185,7 +185,7 @@ describe.concurrent.each(MAJORS)("helm %d", (major) => {
       ]);
       await until("the third has gone", async () => (await objects.names("pods")).join() === "db-ledger-0,db-ledger-1");
       expect(await helm.fails("upgrade", "db", "ledger", ...values, "--set", "persistence.size=4Gi")).toContain(
-        "updates to statefulset spec for fields other than",
+        "spec.volumeClaimTemplates: Invalid value",
       );
       expect(await helm.history("db")).toEqual(["superseded", "deployed", "failed"]);
       await helm.run("rollback", "db", "1");

@@ -1,4 +1,3 @@
-import { recordSurface } from "./surface.ts";
 import "../kit/home.ts";
 
 import { resolve } from "node:path";
@@ -8,6 +7,7 @@ import { API_FOLDERS, type ApiFolder, apiFiles, LOOPS_FOLDER, NODE_FOLDER, playA
 import { etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.ts";
 import { hasOnlyLoopback, missingForRecording, RECORDABLE_FOLDERS, rerunOnLoopback } from "./record.ts";
 import { missingForFolder, startSubject, startUpstreamSubject } from "./subjects.ts";
+import { recordSurface } from "./surface.ts";
 
 const FOLDERS: readonly string[] = ["etcd", ...API_FOLDERS, LOOPS_FOLDER, NODE_FOLDER];
 

@@ -1,5 +1,6 @@
 import {
   type Amounts,
+  aggregate,
   amountsJson,
   amountsOf,
   compareQuantities,
@@ -33,7 +34,7 @@ export const limitRanger = (reader: AdmissionReader): AdmissionPlugin => ({
     for (const range of await rangesOf(reader, request)) {
       const errors = isPods(request) ? podErrors(podSpec(object), range) : claimErrors(object, range);
       if (errors.length === 0) continue;
-      const why = errors.length === 1 ? (errors[0] as string) : `[${errors.join(", ")}]`;
+      const why = aggregate(errors);
       throw refuse(request, why);
     }
   },
