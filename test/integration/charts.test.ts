@@ -270,7 +270,7 @@ describe.concurrent.each(MAJORS)("helm %d", (major) => {
         /values don't meet the specifications of the schema\(s\)/,
       );
       expect(await helm.fails("install", "p", "platform", "--set", "mailer.queue=")).toContain("a worker must have a queue");
-      expect(await failsForTooOld(helm)).toContain("chart requires kubeVersion: >=1.99.0-0 which is incompatible with Kubernetes v1.36");
+      expect(await failsForTooOld(helm)).toContain("chart requires kubeVersion: >=1.99.0-0 which is incompatible with Kubernetes v1.37");
       expect(await objects.names("secrets", "owner=helm")).toEqual([]);
 
       await helm.run("install", "p", "platform", ...WAIT);
