@@ -276,7 +276,7 @@ describe.concurrent.each(MAJORS)("helm %d", (major) => {
       await helm.run("install", "p", "platform", ...WAIT);
       expect(await objects.names("deployments")).toEqual(["p-cache", "p-mailer"]);
       expect(at(await objects.get("configmaps", "p-entry"), "data")).toMatchObject({
-        kubernetes: expect.stringMatching(/^v1\.36\./),
+        kubernetes: expect.stringMatching(/^v1\.37\./),
         minor: "36",
         hasPolicies: "true",
         hasNonsense: "false",
