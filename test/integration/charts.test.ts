@@ -277,7 +277,7 @@ describe.concurrent.each(MAJORS)("helm %d", (major) => {
       expect(await objects.names("deployments")).toEqual(["p-cache", "p-mailer"]);
       expect(at(await objects.get("configmaps", "p-entry"), "data")).toMatchObject({
         kubernetes: expect.stringMatching(/^v1\.37\./),
-        minor: "36",
+        minor: "37",
         hasPolicies: "true",
         hasNonsense: "false",
         cache: "p-cache:6379",
