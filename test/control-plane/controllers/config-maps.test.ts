@@ -43,7 +43,7 @@ test("controllers cache all ConfigMaps only once a quota counts them, and a dele
 
 test("the CA's ConfigMap is restored, and one whose name only ends alike is left alone", async () => {
   const maps = world.of(RESOURCES.configMaps, await world.namespace("restored"));
-  const isRight = async (): Promise<boolean> => JSON.stringify(await maps.get("kube-root-ca.crt")).includes(ROOT_CA);
+  const isRight = async (): Promise<boolean> => JSON.stringify(await maps.get("kube-root-ca.crt")).includes(JSON.stringify(ROOT_CA));
   await until("it is published", isRight);
   await maps.create({ metadata: { name: "my-kube-root-ca.crt" } });
   await maps.patch("kube-root-ca.crt", "merge", { data: { "ca.crt": "another" } });
