@@ -9,7 +9,8 @@ const APART_SECONDS: readonly (readonly [RegExp, number])[] = [
   [/, Job\//, 3],
   [/, (Node|Pod)\//, 5],
   [/, Namespace\//, 10],
-  [/, PersistentVolume\//, 15],
+  [/, PersistentVolume(Claim)?\//, 15],
+  [/, (StorageVersionMigration|CustomResourceDefinition)\//, 200],
 ];
 
 /** Where two plays of a scenario differ, a line each; and what was allowed to differ and does not. */

@@ -178,7 +178,7 @@ const ACCIDENTS: readonly (readonly [RegExp, string])[] = [
   // From the eleventh event of a kind on.
   [/\(combined from similar events\): /g, ""],
   // In no order.
-  [/(multiple HPAs: \[)[^\]]*/g, "$1..."],
+  [/(more than one HPA \(e\.g\. \[)[^\]]*/g, "$1..."],
   // An object as Go prints it.
   [/(selector: )(?:&LabelSelector\{.*?\{\},\}|[\w=]+)/g, "$1..."],
 ];
@@ -242,7 +242,7 @@ function placingOf(pod: ApiObject): Json {
   const { conditions = [] } = (pod as { readonly status?: { readonly conditions?: readonly JsonObject[] } }).status ?? {};
   const { status, reason = "", message = "" } = conditions.find(({ type }) => type === "PodScheduled") ?? {};
   if (status === "True") return "placed";
-  const said = `${message}`.split(/ (?=preemption: |no new claims|still not)/).map((part) => {
+  const said = `${message}`.split(/ (?=preemption: )/).map((part) => {
     const [head = "", reasons] = part.split(/\d+\/\d+ nodes are available: /);
     if (reasons === undefined) return part;
     const each = reasons.split(/, (?=\d+ )/).map((one) => one.replace(/^\d+ /, "").replace(/\.$/, ""));

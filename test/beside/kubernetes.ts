@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { temporaryPki } from "../../src/cluster/pki/index.ts";
+import { RESOURCES } from "../../src/kube/api/index.ts";
 import { httpsTransport, RestClient, readKubeconfig, type Transport } from "../../src/kube/client/index.ts";
 import { KUBERNETES_VERSION } from "../../src/kube/meta/index.ts";
 import type { Log } from "../../src/lib/host/index.ts";
@@ -33,6 +34,7 @@ export async function startKubernetes(programs: string, { hasLateWatches = false
     const nodes = hollowNodesOf(client);
     nodes.start();
     await nodes.registered();
+    await until("the controllers run", () => client.resource(RESOURCES.serviceAccounts, "default").get("default"));
     return {
       client,
       pause: (ms) => new Promise((done) => setTimeout(done, ms)),

@@ -126,12 +126,12 @@ a namespace is emptied before it goes:
     ServiceAccount/default: {}
   - Namespace/$ns:
       conditions:
-        - "NamespaceDeletionDiscoveryFailure=False ResourcesDiscovered: All resources successfully discovered @2+7s"
-        - "NamespaceDeletionGroupVersionParsingFailure=False ParsedGroupVersions: All legacy kube types successfully parsed @2+7s"
-        - "NamespaceDeletionContentFailure=False ContentDeleted: All content successfully deleted, may be waiting on finalization @2+7s"
-        - "NamespaceContentRemaining=True SomeResourcesRemain: Some resources are remaining: secrets. has 1 resource instances @2+7s"
+        - "NamespaceDeletionDiscoveryFailure=False ResourcesDiscovered: All resources successfully discovered @2+5s"
+        - "NamespaceDeletionGroupVersionParsingFailure=False ParsedGroupVersions: All legacy kube types successfully parsed @2+5s"
+        - "NamespaceDeletionContentFailure=False ContentDeleted: All content successfully deleted, may be waiting on finalization @2+5s"
+        - "NamespaceContentRemaining=True SomeResourcesRemain: Some resources are remaining: secrets. has 1 resource instances @2+5s"
         - "NamespaceFinalizersRemaining=True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: example.com/hold
-          in 1 resource instances @2+7s"
+          in 1 resource instances @2+5s"
       deleting: true
       phase: Terminating
     Secret/held:

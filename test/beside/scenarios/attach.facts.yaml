@@ -24,7 +24,7 @@ a volume for one node is not attached to a second:
   - Pod/two:
       phase: Pending
     events:
-      - 'Pod/two FailedAttachVolume: Multi-Attach error for volume "$ns.v" Volume is already used by pod(s) one'
+      - 'Pod/two FailedAttachVolume: Waiting for detach for volume "$ns.v" Volume is already used by pod(s) one'
   - Pod/one:
       deleting: true
     VolumeAttachment/csi-*:

@@ -136,7 +136,7 @@ a rollout that does not go on in time:
         deployment.kubernetes.io/revision: "2"
       availableReplicas: 1
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @3+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @3+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#2" has successfully progressed. @3+0s'
       observedGeneration: 2
       readyReplicas: 1
@@ -574,7 +574,7 @@ a deployment without pods:
       availableReplicas: 1
       conditions:
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#2" has successfully progressed. @1+0s'
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @3+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @3+0s"
       observedGeneration: 3
       readyReplicas: 1
       replicas: 1
@@ -609,7 +609,7 @@ a fitting replica set is adopted:
         deployment.kubernetes.io/revision: "1"
       availableReplicas: 2
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @2+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @2+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "own" has successfully progressed. @2+0s'
       observedGeneration: 1
       readyReplicas: 2
@@ -682,7 +682,7 @@ a strategy that changes in the middle of a rollout:
         deployment.kubernetes.io/revision: "1"
       availableReplicas: 4
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#1" has successfully progressed. @1+0s'
       observedGeneration: 1
       readyReplicas: 4
@@ -713,7 +713,7 @@ a strategy that changes in the middle of a rollout:
         deployment.kubernetes.io/revision: "2"
       availableReplicas: 3
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True ReplicaSetUpdated: ReplicaSet "web-#2" is progressing. @1+0s'
       observedGeneration: 2
       readyReplicas: 3
@@ -785,7 +785,7 @@ one pod at a time, and none more than wanted:
         deployment.kubernetes.io/revision: "1"
       availableReplicas: 3
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#1" has successfully progressed. @1+0s'
       observedGeneration: 1
       readyReplicas: 3
@@ -816,7 +816,7 @@ one pod at a time, and none more than wanted:
         deployment.kubernetes.io/revision: "2"
       availableReplicas: 2
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True ReplicaSetUpdated: ReplicaSet "web-#2" is progressing. @1+0s'
       observedGeneration: 2
       readyReplicas: 2
@@ -923,7 +923,7 @@ available pods are waited for after each step:
         deployment.kubernetes.io/revision: "1"
       availableReplicas: 2
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+6s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+5s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#1" has successfully progressed. @1+0s'
       observedGeneration: 1
       readyReplicas: 2
@@ -953,7 +953,7 @@ available pods are waited for after each step:
       annotations:
         deployment.kubernetes.io/revision: "2"
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+6s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+5s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#2" has successfully progressed. @1+0s'
       observedGeneration: 2
     ReplicaSet/web-#1:
@@ -991,7 +991,7 @@ a replica set that a person deleted is made again:
         deployment.kubernetes.io/revision: "1"
       availableReplicas: 2
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#1" has successfully progressed. @1+0s'
       observedGeneration: 1
       readyReplicas: 2
@@ -1019,7 +1019,7 @@ a replica set that a person deleted is made again:
       - "ReplicaSet/web-#1 SuccessfulCreate: Created pod: web-#1-* (2 times)"
   - Deployment/web:
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @2+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @2+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#1" has successfully progressed. @1+0s'
     events:
       - "Deployment/web ScalingReplicaSet: Scaled up replica set web-#1 from 0 to 2"
@@ -1030,7 +1030,7 @@ a deployment that was deleted alone takes its replica sets back:
         deployment.kubernetes.io/revision: "1"
       availableReplicas: 2
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#1" has successfully progressed. @1+0s'
       observedGeneration: 1
       readyReplicas: 2
@@ -1060,7 +1060,7 @@ a deployment that was deleted alone takes its replica sets back:
       annotations:
         deployment.kubernetes.io/revision: "2"
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#2" has successfully progressed. @1+0s'
       observedGeneration: 2
     ReplicaSet/web-#1:
@@ -1143,7 +1143,7 @@ pods with other labels leave a deployment that changes its template only:
         deployment.kubernetes.io/revision: "1"
       availableReplicas: 2
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#1" has successfully progressed. @1+0s'
       observedGeneration: 1
       readyReplicas: 2
@@ -1173,7 +1173,7 @@ pods with other labels leave a deployment that changes its template only:
       annotations:
         deployment.kubernetes.io/revision: "2"
       conditions:
-        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+1s"
+        - "Available=True MinimumReplicasAvailable: Deployment has minimum availability. @1+0s"
         - 'Progressing=True NewReplicaSetAvailable: ReplicaSet "web-#2" has successfully progressed. @1+0s'
       observedGeneration: 2
     ReplicaSet/web-#1:

@@ -248,7 +248,6 @@ a pod waits for the device of another one:
       placing:
         - Unschedulable
         - cannot allocate all claims
-        - still not schedulable,
         - "preemption: Preemption is not helpful for scheduling"
     ResourceClaim/two-r-*:
       annotations:
@@ -288,7 +287,6 @@ a device comes after the pod:
       placing:
         - Unschedulable
         - cannot allocate all claims
-        - still not schedulable,
         - "preemption: Preemption is not helpful for scheduling"
     ResourceClaim/c: {}
   - Pod/one:
@@ -385,7 +383,6 @@ two devices that must not be alike:
       placing:
         - Unschedulable
         - cannot allocate all claims
-        - still not schedulable,
         - "preemption: Preemption is not helpful for scheduling"
 a tainted device:
   - ResourceClaim/c: {}
@@ -394,7 +391,6 @@ a tainted device:
       placing:
         - Unschedulable
         - cannot allocate all claims
-        - still not schedulable,
         - "preemption: Preemption is not helpful for scheduling"
 an extended resource, as long as its pod runs:
   - {}

@@ -57,7 +57,7 @@ an index that may fail once waits before its second pod:
       active: 2
       failedIndexes: ""
       ready: 2
-      startTime: "@1+1s"
+      startTime: "@1+0s"
       suspend: false
       terminating: 0
     Pod/one-0-*:
@@ -85,10 +85,15 @@ an index that may fail once waits before its second pod:
     events:
       - "Job/one SuccessfulCreate: Created pod: one-0-*"
       - "Job/one SuccessfulCreate: Created pod: one-1-*"
-  - Pod/one-0-*:
+  - Job/one:
+      active: 1
+      ready: 1
+    Pod/one-0-*:
       phase: Failed
   - Job/one:
+      active: 2
       failed: 1
+      ready: 2
     Pod/one-0-*:
       - annotations:
           batch.kubernetes.io/job-completion-index: "0"
@@ -166,7 +171,7 @@ more failed indexes than allowed end the job and its pods:
   - Job/one:
       conditions:
         - "FailureTarget=True MaxFailedIndexesExceeded: Job has exceeded the specified maximal number of failed indexes @2+1s"
-        - "Failed=True MaxFailedIndexesExceeded: Job has exceeded the specified maximal number of failed indexes @2+3s"
+        - "Failed=True MaxFailedIndexesExceeded: Job has exceeded the specified maximal number of failed indexes @2+2s"
       failed: 3
       failedIndexes: 0,1
       ready: 0

@@ -122,7 +122,3 @@ scenarios:
     - create: { kind: Job, metadata: { name: one }, spec: { <<: *indexed, completions: 4, parallelism: 4, successPolicy: { rules: [{ succeededIndexes: "0-2", succeededCount: 2 }] } } }
     - exit: { Pod/one-3*: 0 }
     - exit: { Pod/one-0*: 0, Pod/one-2*: 0 }
-differences:
-  an index that may fail once waits before its second pod:
-    step 2, Job/one: Kubernetes writes a status here that its own validation refuses, so the former one stays
-    step 3, Job/one: the same

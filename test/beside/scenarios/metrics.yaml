@@ -65,3 +65,22 @@ scenarios:
     - create: *web
     - create: [*busy-0, *busy-1, { kind: HorizontalPodAutoscaler, metadata: { name: h }, spec: { <<: *of, metrics: [{ type: Resource, resource: { name: memory, target: { type: AverageValue, averageValue: 15Mi } } }], behavior: { scaleUp: { tolerance: "0.5" } } } }]
       for: 20s
+  an empty queue scales to zero, and a full one back:
+    - create: *web
+    - create: [{ kind: ExternalMetricValue, metadata: { name: a }, metricName: queue, timestamp: now+0s, value: "0" }, { kind: HorizontalPodAutoscaler, metadata: { name: h }, spec: &zero { <<: *of, minReplicas: 0, metrics: [*queue], behavior: { scaleDown: { stabilizationWindowSeconds: 0 } } } }]
+      for: 20s
+    - patch: { ExternalMetricValue/a: { value: "20" } }
+      for: 32s
+  the minimum is raised after a scale to zero:
+    - create: *web
+    - create: [{ kind: ExternalMetricValue, metadata: { name: a }, metricName: queue, timestamp: now+0s, value: "0" }, { kind: HorizontalPodAutoscaler, metadata: { name: h }, spec: *zero }]
+    - patch: { HorizontalPodAutoscaler/h: { spec: { minReplicas: 2 } } }
+  a target that a user scaled to zero stays there:
+    - create: *web
+    - patch: { StatefulSet/web: { spec: { replicas: 0 } } }
+    - create: [{ kind: ExternalMetricValue, metadata: { name: a }, metricName: queue, timestamp: now+0s, value: "20" }, { kind: HorizontalPodAutoscaler, metadata: { name: h }, spec: *zero }]
+differences:
+  an empty queue scales to zero, and a full one back:
+    "step 2, HorizontalPodAutoscaler/h, currentMetrics[0]": Kubernetes divides by zero replicas, and reports the smallest 64-bit number as the average
+  the minimum is raised after a scale to zero:
+    step 3, HorizontalPodAutoscaler/h, currentMetrics: the same

@@ -77,22 +77,22 @@ a node that falls silent:
       phase: Running
   - Node/$ns.a:
       conditions:
-        - "Ready=Unknown NodeStatusUnknown: Kubelet stopped posting node status. @3+39s"
-        - "MemoryPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @3+39s"
-        - "DiskPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @3+39s"
-        - "PIDPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @3+39s"
+        - "Ready=Unknown NodeStatusUnknown: Kubelet stopped posting node status. @3+40s"
+        - "MemoryPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @3+40s"
+        - "DiskPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @3+40s"
+        - "PIDPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @3+40s"
       taints:
         - effect: NoSchedule
           key: own
         - effect: NoSchedule
           key: node.kubernetes.io/unreachable
-          timeAdded: "@3+39s"
+          timeAdded: "@3+40s"
         - effect: NoExecute
           key: node.kubernetes.io/unreachable
-          timeAdded: "@3+39s"
+          timeAdded: "@3+40s"
     Pod/web:
       conditions:
-        - Ready=False @3+39s
+        - Ready=False @3+40s
     events:
       - "Node/$ns.a NodeNotReady: Node $ns.a status is now: NodeNotReady"
       - "Pod/web NodeNotReady: Node is not ready"
@@ -123,7 +123,7 @@ a node that says it is not ready and comes back:
           timeAdded: "@3+0s"
         - effect: NoExecute
           key: node.kubernetes.io/not-ready
-          timeAdded: "@3+0s"
+          timeAdded: "@3+1s"
   - Node/$ns.a:
       conditions:
         - "Ready=True KubeletReady "
@@ -353,16 +353,16 @@ a node that never says anything:
       - "Node/$ns.a RegisteredNode: Node $ns.a event: Registered Node $ns.a in Controller"
   - Node/$ns.a:
       conditions:
-        - "Ready=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @2+51s"
-        - "MemoryPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @2+51s"
-        - "DiskPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @2+51s"
-        - "PIDPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @2+51s"
+        - "Ready=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @2+53s"
+        - "MemoryPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @2+53s"
+        - "DiskPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @2+53s"
+        - "PIDPressure=Unknown NodeStatusNeverUpdated: Kubelet never posted node status. @2+53s"
       taints:
         - effect: NoSchedule
           key: own
         - effect: NoSchedule
           key: node.kubernetes.io/unreachable
-          timeAdded: "@2+51s"
+          timeAdded: "@2+53s"
         - effect: NoExecute
           key: node.kubernetes.io/unreachable
-          timeAdded: "@2+51s"
+          timeAdded: "@2+53s"

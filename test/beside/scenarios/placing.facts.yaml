@@ -24,7 +24,6 @@ a class whose volumes are made by hand, and there is none:
       placing:
         - Unschedulable
         - node(s) didn't find available persistent volumes to bind, node(s) didn't match Pod's node affinity/selector
-        - no new claims to deallocate,
         - "preemption: Preemption is not helpful for scheduling"
 a volume in another zone:
   - {}
@@ -33,7 +32,6 @@ a volume in another zone:
       placing:
         - Unschedulable
         - node(s) didn't match PersistentVolume's node affinity, node(s) didn't match Pod's node affinity/selector
-        - no new claims to deallocate,
         - "preemption: Preemption is not helpful for scheduling"
 a volume that names its node:
   - {}
@@ -47,7 +45,6 @@ a volume with the label of another zone:
       placing:
         - Unschedulable
         - node(s) didn't match Pod's node affinity/selector, node(s) had no available volume zone
-        - no new claims to deallocate,
         - "preemption: Preemption is not helpful for scheduling"
 a volume is being made for another node:
   - Pod/one:
@@ -55,7 +52,6 @@ a volume is being made for another node:
       placing:
         - Unschedulable
         - node(s) didn't find available persistent volumes to bind, node(s) didn't match Pod's node affinity/selector
-        - no new claims to deallocate,
         - "preemption: Preemption is not helpful for scheduling"
 a class for other zones:
   - Pod/one:
@@ -63,7 +59,6 @@ a class for other zones:
       placing:
         - Unschedulable
         - node(s) didn't find available persistent volumes to bind, node(s) didn't match Pod's node affinity/selector
-        - no new claims to deallocate,
         - "preemption: Preemption is not helpful for scheduling"
 a driver that has too little room:
   - Pod/one:
@@ -71,7 +66,6 @@ a driver that has too little room:
       placing:
         - Unschedulable
         - node(s) did not have enough free storage, node(s) didn't match Pod's node affinity/selector
-        - no new claims to deallocate,
         - "preemption: Preemption is not helpful for scheduling"
 a node that has as many volumes as its driver takes:
   - {}
@@ -84,7 +78,6 @@ a node that has as many volumes as its driver takes:
       placing:
         - Unschedulable
         - node(s) didn't match Pod's node affinity/selector, node(s) exceed max volume count
-        - no new claims to deallocate,
         - "preemption: No preemption victims found for incoming pod, Preemption is not helpful for scheduling"
 a disk of a plugin that a driver took over:
   - {}
@@ -96,7 +89,6 @@ a disk of a plugin that a driver took over:
       placing:
         - Unschedulable
         - node(s) didn't match Pod's node affinity/selector, node(s) exceed max volume count
-        - no new claims to deallocate,
         - "preemption: No preemption victims found for incoming pod, Preemption is not helpful for scheduling"
 a volume of such a plugin, on a node without the driver's labels:
   - {}
@@ -105,28 +97,29 @@ a volume of such a plugin, on a node without the driver's labels:
       placing:
         - Unschedulable
         - node(s) didn't match PersistentVolume's node affinity, node(s) didn't match Pod's node affinity/selector
-        - no new claims to deallocate,
         - "preemption: Preemption is not helpful for scheduling"
 a claim for one pod only:
   - {}
   - Pod/one:
       phase: Pending
-      placing: placed
-  - Pod/two:
-      phase: Pending
+      placing:
+        - Unschedulable
+        - pod has unbound immediate PersistentVolumeClaims. not found
+  - Pod/one:
       placing:
         - Unschedulable
         - node(s) didn't match Pod's node affinity/selector, node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access
           mode already in-use by another pod
-        - no new claims to deallocate,
         - "preemption: No preemption victims found for incoming pod, Preemption is not helpful for scheduling"
+    Pod/two:
+      phase: Pending
+      placing: placed
 a device of a class that does not exist:
   - Pod/one:
       phase: Pending
       placing:
         - Unschedulable
         - "request r: device class $ns.gpu does not exist"
-        - no new claims to deallocate,
         - "preemption: Preemption is not helpful for scheduling"
 a device that no node has:
   - Pod/one:
@@ -134,7 +127,6 @@ a device that no node has:
       placing:
         - Unschedulable
         - cannot allocate all claims, node(s) didn't match Pod's node affinity/selector
-        - still not schedulable,
         - "preemption: Preemption is not helpful for scheduling"
 a device that another pod has:
   - {}
@@ -146,7 +138,6 @@ a device that another pod has:
       placing:
         - Unschedulable
         - cannot allocate all claims, node(s) didn't match Pod's node affinity/selector
-        - still not schedulable,
         - "preemption: Preemption is not helpful for scheduling"
 a device for an extended resource:
   - {}
@@ -158,5 +149,4 @@ a device for an extended resource:
       placing:
         - Unschedulable
         - cannot allocate all claims, node(s) didn't match Pod's node affinity/selector
-        - still not schedulable,
         - "preemption: Preemption is not helpful for scheduling"

@@ -58,6 +58,8 @@ scenarios:
     - create: *pod
   a claim for one pod only:
     - create: [*a, { <<: *volume, spec: { storageClassName: $ns, accessModes: [ReadWriteOncePod], capacity: { storage: 5Mi }, csi: { driver: $ns.dev, volumeHandle: v } } }, { <<: *claim, spec: { storageClassName: $ns, accessModes: [ReadWriteOncePod], resources: { requests: { storage: 2Mi } } } }]
+      # Kubernetes may bind the claim only at its next periodic check.
+      for: 20s
     - create: *pod
     - create: { kind: Pod, metadata: { name: two }, spec: { <<: *here, volumes: [{ name: v, persistentVolumeClaim: { claimName: c } }] } }
   a device of a class that does not exist:

@@ -144,7 +144,7 @@ a service without an address and without ports:
   - EndpointSlice/s-*:
       addressType: IPv4
       annotations:
-        endpoints.kubernetes.io/last-change-trigger-time: "@1+1s"
+        endpoints.kubernetes.io/last-change-trigger-time: "@1+0s"
       endpoints:
         - addresses:
             - <ip>
@@ -168,7 +168,7 @@ a service without an address and without ports:
         - Service/s
     Endpoints/s:
       annotations:
-        endpoints.kubernetes.io/last-change-trigger-time: "@1+1s"
+        endpoints.kubernetes.io/last-change-trigger-time: "@1+0s"
       labels:
         endpoints.kubernetes.io/managed-by: endpoint-controller
         of: s
@@ -186,7 +186,7 @@ a pod that ends but still answers:
   - EndpointSlice/s-*:
       addressType: IPv4
       annotations:
-        endpoints.kubernetes.io/last-change-trigger-time: "@1+1s"
+        endpoints.kubernetes.io/last-change-trigger-time: "@1+0s"
       endpoints:
         - addresses:
             - <ip>
@@ -212,7 +212,7 @@ a pod that ends but still answers:
           protocol: TCP
     Endpoints/s:
       annotations:
-        endpoints.kubernetes.io/last-change-trigger-time: "@1+1s"
+        endpoints.kubernetes.io/last-change-trigger-time: "@1+0s"
       labels:
         endpoints.kubernetes.io/managed-by: endpoint-controller
       subsets:

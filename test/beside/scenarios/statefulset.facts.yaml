@@ -801,7 +801,7 @@ a rollout that stops at a pod that does not become ready, and its way back:
       annotations:
         beside/does: fail-probes
       conditions:
-        - "Ready=False ContainersNotReady: containers with unready status: [c] @2+2s"
+        - "Ready=False ContainersNotReady: containers with unready status: [c] @2+1s"
       labels:
         app: db
         apps.kubernetes.io/pod-index: "2"
@@ -1144,3 +1144,144 @@ a third template before the second one is rolled out:
       observedGeneration: 3
       updateRevision: db-#3
       updatedReplicas: null
+in parallel, all unavailable pods are replaced at once:
+  - ControllerRevision/db-#1:
+      labels:
+        app: db
+        controller.kubernetes.io/hash: "#1"
+      owners:
+        - StatefulSet/db
+      revision: 1
+    Pod/db-0:
+      annotations:
+        beside/does: wait
+      labels:
+        app: db
+        apps.kubernetes.io/pod-index: "0"
+        controller-revision-hash: db-#1
+        statefulset.kubernetes.io/pod-name: db-0
+      owners:
+        - StatefulSet/db
+      phase: Pending
+    Pod/db-1:
+      annotations:
+        beside/does: wait
+      labels:
+        app: db
+        apps.kubernetes.io/pod-index: "1"
+        controller-revision-hash: db-#1
+        statefulset.kubernetes.io/pod-name: db-1
+      owners:
+        - StatefulSet/db
+      phase: Pending
+    Pod/db-2:
+      annotations:
+        beside/does: wait
+      labels:
+        app: db
+        apps.kubernetes.io/pod-index: "2"
+        controller-revision-hash: db-#1
+        statefulset.kubernetes.io/pod-name: db-2
+      owners:
+        - StatefulSet/db
+      phase: Pending
+    StatefulSet/db:
+      availableReplicas: 0
+      collisionCount: 0
+      currentReplicas: 3
+      currentRevision: db-#1
+      observedGeneration: 1
+      replicas: 3
+      updateRevision: db-#1
+      updatedReplicas: 3
+    events:
+      - "StatefulSet/db SuccessfulCreate: Create Pod db-0 in StatefulSet db successful"
+      - "StatefulSet/db SuccessfulCreate: Create Pod db-1 in StatefulSet db successful"
+      - "StatefulSet/db SuccessfulCreate: Create Pod db-2 in StatefulSet db successful"
+  - ControllerRevision/db-#2:
+      labels:
+        app: db
+        controller.kubernetes.io/hash: "#2"
+      owners:
+        - StatefulSet/db
+      revision: 2
+    Pod/db-0:
+      labels:
+        app: db
+        apps.kubernetes.io/pod-index: "0"
+        controller-revision-hash: db-#2
+        statefulset.kubernetes.io/pod-name: db-0
+    Pod/db-1:
+      labels:
+        app: db
+        apps.kubernetes.io/pod-index: "1"
+        controller-revision-hash: db-#2
+        statefulset.kubernetes.io/pod-name: db-1
+    Pod/db-2:
+      labels:
+        app: db
+        apps.kubernetes.io/pod-index: "2"
+        controller-revision-hash: db-#2
+        statefulset.kubernetes.io/pod-name: db-2
+    StatefulSet/db:
+      observedGeneration: 2
+      updateRevision: db-#2
+      currentReplicas: null
+    events:
+      - "StatefulSet/db SuccessfulCreate: Create Pod db-0 in StatefulSet db successful"
+      - "StatefulSet/db SuccessfulCreate: Create Pod db-1 in StatefulSet db successful"
+      - "StatefulSet/db SuccessfulCreate: Create Pod db-2 in StatefulSet db successful"
+      - "StatefulSet/db SuccessfulDelete: Delete Pod db-0 in StatefulSet db successful"
+      - "StatefulSet/db SuccessfulDelete: Delete Pod db-1 in StatefulSet db successful"
+      - "StatefulSet/db SuccessfulDelete: Delete Pod db-2 in StatefulSet db successful"
+an update is complete when users have deleted all old pods:
+  - ControllerRevision/db-#1:
+      labels:
+        app: db
+        controller.kubernetes.io/hash: "#1"
+      owners:
+        - StatefulSet/db
+      revision: 1
+    Pod/db-0:
+      labels:
+        app: db
+        apps.kubernetes.io/pod-index: "0"
+        controller-revision-hash: db-#1
+        statefulset.kubernetes.io/pod-name: db-0
+      owners:
+        - StatefulSet/db
+      phase: Running
+    StatefulSet/db:
+      availableReplicas: 1
+      collisionCount: 0
+      currentReplicas: 1
+      currentRevision: db-#1
+      observedGeneration: 1
+      readyReplicas: 1
+      replicas: 1
+      updateRevision: db-#1
+      updatedReplicas: 1
+    events:
+      - "StatefulSet/db SuccessfulCreate: Create Pod db-0 in StatefulSet db successful"
+  - ControllerRevision/db-#2:
+      labels:
+        app: db
+        controller.kubernetes.io/hash: "#2"
+      owners:
+        - StatefulSet/db
+      revision: 2
+    StatefulSet/db:
+      observedGeneration: 2
+      updateRevision: db-#2
+      updatedReplicas: null
+  - Pod/db-0:
+      labels:
+        app: db
+        apps.kubernetes.io/pod-index: "0"
+        controller-revision-hash: db-#2
+        statefulset.kubernetes.io/pod-name: db-0
+    StatefulSet/db:
+      currentRevision: db-#2
+      updatedReplicas: 1
+    events:
+      - "StatefulSet/db SuccessfulCreate: Create Pod db-0 in StatefulSet db successful"

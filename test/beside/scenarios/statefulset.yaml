@@ -73,3 +73,10 @@ scenarios:
     - create: { kind: StatefulSet, metadata: { name: db }, spec: *base }
     - patch: { StatefulSet/db: { spec: { template: { metadata: { annotations: { beside/does: wait } } } } } }
     - patch: { StatefulSet/db: { spec: { template: { metadata: { annotations: { beside/does: null, third: yes } } } } } }
+  in parallel, all unavailable pods are replaced at once:
+    - create: { kind: StatefulSet, metadata: { name: db }, spec: { <<: *base, podManagementPolicy: Parallel, template: *waiting } }
+    - patch: { StatefulSet/db: *next }
+  an update is complete when users have deleted all old pods:
+    - create: { kind: StatefulSet, metadata: { name: db }, spec: { <<: *base, replicas: 1, updateStrategy: { type: OnDelete } } }
+    - patch: { StatefulSet/db: *next }
+    - delete: [Pod/db-0]

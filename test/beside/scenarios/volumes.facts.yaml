@@ -37,6 +37,8 @@ a claim gets the smallest volume that fits and gives it back:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @2+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -70,7 +72,7 @@ a claim whose class does not exist finds a volume that comes later:
         uid: <uid>
       finalizers:
         - kubernetes.io/pv-protection
-      lastPhaseTransitionTime: "@2+14s"
+      lastPhaseTransitionTime: "@2+0s"
       persistentVolumeReclaimPolicy: Retain
       phase: Bound
     PersistentVolumeClaim/c:
@@ -81,6 +83,8 @@ a claim whose class does not exist finds a volume that comes later:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @2+0s"
       phase: Bound
       volumeName: $ns.a
 a claim asks for a volume that does not fit:
@@ -137,6 +141,8 @@ a volume that is kept for a claim waits for it:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @3+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -168,6 +174,8 @@ a claim whose volume was deleted is lost:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @1+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -208,6 +216,8 @@ a volume that nothing can delete:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @1+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -247,6 +257,8 @@ a claim stays while a pod uses it:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @1+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -254,7 +266,10 @@ a claim stays while a pod uses it:
         requests:
           storage: 2Mi
       volumeName: $ns.a
-  - Pod/user:
+  - PersistentVolumeClaim/c:
+      conditions:
+        - "Unused=False PodUsingPVC: A pod is currently referencing this PVC @2+0s"
+    Pod/user:
       phase: Running
   - PersistentVolumeClaim/c:
       deleting: true
@@ -299,6 +314,8 @@ a claim waits for its first pod:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=False PodUsingPVC: A pod is currently referencing this PVC @3+0s"
       phase: Bound
       volumeName: $ns.a
     Pod/user:
@@ -383,7 +400,7 @@ a volume without its claim's label is not chosen:
         uid: <uid>
       labels:
         tier: two
-      lastPhaseTransitionTime: "@2+14s"
+      lastPhaseTransitionTime: "@2+1s"
       phase: Bound
     PersistentVolumeClaim/c:
       accessModes:
@@ -393,6 +410,8 @@ a volume without its claim's label is not chosen:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @2+1s"
       phase: Bound
       volumeName: $ns.a
 a bound claim asks for more:
@@ -419,6 +438,8 @@ a bound claim asks for more:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @1+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -465,6 +486,8 @@ a volume stays while it is bound:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @1+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -513,6 +536,8 @@ a claim stays while a pod that is over is there:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=False PodUsingPVC: A pod is currently referencing this PVC @1+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -522,7 +547,10 @@ a claim stays while a pod that is over is there:
       volumeName: $ns.a
     Pod/user:
       phase: Running
-  - Pod/user:
+  - PersistentVolumeClaim/c:
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @2+0s"
+    Pod/user:
       phase: Succeeded
   - PersistentVolumeClaim/c:
       deleting: true
@@ -603,6 +631,8 @@ a volume kept for a claim that is gone and comes again:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @1+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -625,7 +655,7 @@ a volume kept for a claim that is gone and comes again:
     events:
       - 'PersistentVolumeClaim/c FailedBinding: volume "$ns.a" already bound to a different claim.'
   - PersistentVolume/$ns.a:
-      lastPhaseTransitionTime: "@4+7s"
+      lastPhaseTransitionTime: "@4+14s"
       phase: Bound
     PersistentVolumeClaim/c:
       accessModes:
@@ -634,6 +664,8 @@ a volume kept for a claim that is gone and comes again:
         pv.kubernetes.io/bind-completed: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @4+14s"
       phase: Bound
 a claim of a class that does not grow asks for more:
   - PersistentVolume/$ns.a:
@@ -662,6 +694,8 @@ a claim of a class that does not grow asks for more:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @2+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -698,6 +732,8 @@ a claim asks for more of a volume that no driver can grow:
         pv.kubernetes.io/bound-by-controller: yes
       capacity:
         storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @2+0s"
       finalizers:
         - kubernetes.io/pvc-protection
       phase: Bound
@@ -711,3 +747,46 @@ a claim asks for more of a volume that no driver can grow:
           storage: 8Mi
     events:
       - "PersistentVolumeClaim/c ExternalExpanding: waiting for an external controller to expand this PVC"
+a claim is unused until a pod references it, and again when the pod ends:
+  - PersistentVolume/$ns.a:
+      annotations:
+        pv.kubernetes.io/bound-by-controller: yes
+      claimRef:
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        name: c
+        namespace: $ns
+        resourceVersion: ""
+        uid: <uid>
+      finalizers:
+        - kubernetes.io/pv-protection
+      lastPhaseTransitionTime: "@1+0s"
+      persistentVolumeReclaimPolicy: Retain
+      phase: Bound
+    PersistentVolumeClaim/c:
+      accessModes:
+        - ReadWriteOnce
+      annotations:
+        pv.kubernetes.io/bind-completed: yes
+        pv.kubernetes.io/bound-by-controller: yes
+      capacity:
+        storage: 5Mi
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @1+0s"
+      finalizers:
+        - kubernetes.io/pvc-protection
+      phase: Bound
+      resources:
+        requests:
+          storage: 2Mi
+      volumeName: $ns.a
+  - PersistentVolumeClaim/c:
+      conditions:
+        - "Unused=False PodUsingPVC: A pod is currently referencing this PVC @2+0s"
+    Pod/user:
+      phase: Running
+  - PersistentVolumeClaim/c:
+      conditions:
+        - "Unused=True NoPodsUsingPVC: No pods are currently referencing this PVC @3+0s"
+    Pod/user:
+      phase: Succeeded

@@ -85,3 +85,7 @@ scenarios:
     - create: [{ kind: StorageClass, metadata: { name: $ns }, provisioner: kubernetes.io/no-provisioner, allowVolumeExpansion: true }, { kind: PersistentVolume, metadata: { name: $ns.a }, spec: *volume }]
     - create: { kind: PersistentVolumeClaim, metadata: { name: c }, spec: *claim }
     - patch: { PersistentVolumeClaim/c: { spec: { resources: { requests: { storage: 8Mi } } } } }
+  a claim is unused until a pod references it, and again when the pod ends:
+    - create: [{ kind: PersistentVolume, metadata: { name: $ns.a }, spec: *volume }, { kind: PersistentVolumeClaim, metadata: { name: c }, spec: *claim }]
+    - create: *user
+    - exit: { Pod/user: 0 }
