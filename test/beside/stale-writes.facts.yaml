@@ -1,10 +1,11 @@
 - kinds: ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController
     ResourceQuota Secret ServiceAccount Service APIService ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent
-    HorizontalPodAutoscaler CronJob Job CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR
-    PodDisruptionBudget ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment
-    VolumeAttributesClass MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding
-    ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass Lease RuntimeClass EndpointSlice DeviceClass ResourceClaim
-    ResourceClaimTemplate ResourceSlice FlowSchema PriorityLevelConfiguration Widget
+    HorizontalPodAutoscaler CronJob Job CertificateSigningRequest ClusterTrustBundle PodCertificateRequest IngressClass Ingress IPAddress
+    NetworkPolicy ServiceCIDR PodDisruptionBudget ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity
+    StorageClass VolumeAttachment VolumeAttributesClass MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration
+    ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass Lease
+    RuntimeClass EndpointSlice DeviceClass DeviceTaintRule ResourceClaim ResourceClaimTemplate ResourceSlice FlowSchema
+    PriorityLevelConfiguration StorageVersionMigration Widget
   outcomes:
     "200":
       - created again, JSON patch with neither
@@ -38,6 +39,10 @@
       - deleted, apply with uid and resourceVersion
     200 deletes it:
       - created again, DELETE with neither
+    422 metadata.uid:
+      - created again, JSON patch with uid
+      - created again, apply with uid
+      - created again, merge patch with uid
     "409 Operation cannot be fulfilled on RESOURCE: the object has been modified; please apply your changes to the latest version and try again":
       - created again, JSON patch with resourceVersion
       - created again, JSON patch with uid and resourceVersion
@@ -57,11 +62,12 @@
       - created again, dry PUT with uid and resourceVersion
 - kinds: ConfigMap Endpoints Event LimitRange Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController ResourceQuota
     Secret ServiceAccount Service APIService ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent
-    HorizontalPodAutoscaler CronJob Job CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR
-    PodDisruptionBudget ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment
-    VolumeAttributesClass MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding
-    ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass Lease RuntimeClass EndpointSlice DeviceClass ResourceClaim
-    ResourceClaimTemplate ResourceSlice FlowSchema PriorityLevelConfiguration Widget
+    HorizontalPodAutoscaler CronJob Job CertificateSigningRequest ClusterTrustBundle PodCertificateRequest IngressClass Ingress IPAddress
+    NetworkPolicy ServiceCIDR PodDisruptionBudget ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity
+    StorageClass VolumeAttachment VolumeAttributesClass MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration
+    ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass Lease
+    RuntimeClass EndpointSlice DeviceClass DeviceTaintRule ResourceClaim ResourceClaimTemplate ResourceSlice FlowSchema
+    PriorityLevelConfiguration StorageVersionMigration Widget
   outcomes:
     "200":
       - deleted, DELETE of all with neither
@@ -72,10 +78,11 @@
       - created again, DELETE of all with neither
 - kinds: ConfigMap Namespace Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController ResourceQuota Secret
     ServiceAccount APIService ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job
-    CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR PodDisruptionBudget CSIDriver CSINode
-    CSIStorageCapacity StorageClass VolumeAttachment VolumeAttributesClass MutatingWebhookConfiguration ValidatingAdmissionPolicy
-    ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass EndpointSlice DeviceClass
-    ResourceClaim ResourceClaimTemplate ResourceSlice FlowSchema PriorityLevelConfiguration Widget
+    CertificateSigningRequest ClusterTrustBundle PodCertificateRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR
+    PodDisruptionBudget CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment VolumeAttributesClass MutatingAdmissionPolicy
+    MutatingAdmissionPolicyBinding MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding
+    ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass EndpointSlice DeviceClass DeviceTaintRule ResourceClaim
+    ResourceClaimTemplate ResourceSlice FlowSchema PriorityLevelConfiguration StorageVersionMigration Widget
   outcomes:
     404 RESOURCE not found:
       - deleted, PUT with neither
@@ -88,11 +95,12 @@
       - deleted, dry PUT with uid and resourceVersion
 - kinds: ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController
     ResourceQuota Secret ServiceAccount Service APIService ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent
-    HorizontalPodAutoscaler CronJob Job CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR
-    PodDisruptionBudget ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment
-    VolumeAttributesClass MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding
-    ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass Lease RuntimeClass EndpointSlice DeviceClass ResourceClaim
-    ResourceClaimTemplate ResourceSlice FlowSchema PriorityLevelConfiguration
+    HorizontalPodAutoscaler CronJob Job CertificateSigningRequest ClusterTrustBundle PodCertificateRequest IngressClass Ingress IPAddress
+    NetworkPolicy ServiceCIDR PodDisruptionBudget ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity
+    StorageClass VolumeAttachment VolumeAttributesClass MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration
+    ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass Lease
+    RuntimeClass EndpointSlice DeviceClass DeviceTaintRule ResourceClaim ResourceClaimTemplate ResourceSlice FlowSchema
+    PriorityLevelConfiguration StorageVersionMigration
   outcomes:
     "200":
       - created again, strategic patch with neither
@@ -101,16 +109,18 @@
       - deleted, strategic patch with uid
       - deleted, strategic patch with resourceVersion
       - deleted, strategic patch with uid and resourceVersion
+    422 metadata.uid:
+      - created again, strategic patch with uid
     "409 Operation cannot be fulfilled on RESOURCE: the object has been modified; please apply your changes to the latest version and try again":
       - created again, strategic patch with resourceVersion
       - created again, strategic patch with uid and resourceVersion
 - kinds: ConfigMap Endpoints Event LimitRange Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController ResourceQuota
     Secret ServiceAccount Service APIService ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob
-    Job CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR PodDisruptionBudget ClusterRoleBinding
-    ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment VolumeAttributesClass
-    MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration PriorityClass
-    Lease RuntimeClass EndpointSlice DeviceClass ResourceClaim ResourceClaimTemplate ResourceSlice FlowSchema PriorityLevelConfiguration
-    Widget
+    Job CertificateSigningRequest ClusterTrustBundle PodCertificateRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR
+    PodDisruptionBudget ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment
+    VolumeAttributesClass MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration ValidatingAdmissionPolicy
+    ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration PriorityClass Lease RuntimeClass EndpointSlice DeviceClass
+    DeviceTaintRule ResourceClaim ResourceClaimTemplate ResourceSlice FlowSchema PriorityLevelConfiguration StorageVersionMigration Widget
   outcomes:
     "409 Operation cannot be fulfilled on KIND: the UID in the precondition (UID) does not match the UID in record (UID). The object might have been deleted and then recreated":
       - created again, DELETE with uid
@@ -119,29 +129,18 @@
       - created again, DELETE with resourceVersion
 - kinds: ConfigMap Endpoints Event LimitRange Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController ResourceQuota
     Secret ServiceAccount Service APIService ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob
-    Job CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR PodDisruptionBudget ClusterRoleBinding
-    ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment VolumeAttributesClass
-    MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration
-    CustomResourceDefinition PriorityClass Lease RuntimeClass EndpointSlice DeviceClass ResourceClaim ResourceClaimTemplate ResourceSlice
-    FlowSchema PriorityLevelConfiguration Widget
+    Job CertificateSigningRequest ClusterTrustBundle PodCertificateRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR
+    PodDisruptionBudget ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment
+    VolumeAttributesClass MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration ValidatingAdmissionPolicy
+    ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration CustomResourceDefinition PriorityClass Lease RuntimeClass EndpointSlice
+    DeviceClass DeviceTaintRule ResourceClaim ResourceClaimTemplate ResourceSlice FlowSchema PriorityLevelConfiguration
+    StorageVersionMigration Widget
   outcomes:
     "409 Operation cannot be fulfilled on KIND: the UID in the precondition (UID) does not match the UID in record (UID). The object might have been deleted and then recreated":
       - created again, DELETE of all with uid
       - created again, DELETE of all with uid and resourceVersion
     "409 Operation cannot be fulfilled on KIND: the ResourceVersion in the precondition (N) does not match the ResourceVersion in record (N). The object might have been modified":
       - created again, DELETE of all with resourceVersion
-- kinds: ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController
-    ResourceQuota Secret ServiceAccount Service APIService ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent
-    HorizontalPodAutoscaler CronJob CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR PodDisruptionBudget
-    ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment VolumeAttributesClass
-    MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration
-    CustomResourceDefinition PriorityClass Lease RuntimeClass EndpointSlice DeviceClass ResourceClaim ResourceClaimTemplate ResourceSlice
-    FlowSchema PriorityLevelConfiguration Widget
-  outcomes:
-    422 metadata.uid:
-      - created again, JSON patch with uid
-      - created again, apply with uid
-      - created again, merge patch with uid
 - kinds: ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController
     ResourceQuota Secret ServiceAccount Service ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent
     HorizontalPodAutoscaler CronJob Job CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR
@@ -151,16 +150,6 @@
     "200":
       - created again, PUT with neither
       - created again, dry PUT with neither
-- kinds: ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolumeClaim PersistentVolume Pod PodTemplate ReplicationController
-    ResourceQuota Secret ServiceAccount Service APIService ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent
-    HorizontalPodAutoscaler CronJob CertificateSigningRequest IngressClass Ingress IPAddress NetworkPolicy ServiceCIDR PodDisruptionBudget
-    ClusterRoleBinding ClusterRole RoleBinding Role CSIDriver CSINode CSIStorageCapacity StorageClass VolumeAttachment VolumeAttributesClass
-    MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration
-    CustomResourceDefinition PriorityClass Lease RuntimeClass EndpointSlice DeviceClass ResourceClaim ResourceClaimTemplate ResourceSlice
-    FlowSchema PriorityLevelConfiguration
-  outcomes:
-    422 metadata.uid:
-      - created again, strategic patch with uid
 - kinds: Endpoints Event LimitRange Service EventsEvent ClusterRoleBinding ClusterRole RoleBinding Role Lease RuntimeClass
   outcomes:
     "201":
@@ -175,8 +164,9 @@
       - deleted, dry PUT with uid
       - deleted, dry PUT with uid and resourceVersion
 - kinds: Namespace Node PersistentVolumeClaim PersistentVolume Pod ReplicationController ResourceQuota Service APIService DaemonSet Deployment
-    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest Ingress ServiceCIDR PodDisruptionBudget
-    VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition ResourceClaim FlowSchema PriorityLevelConfiguration Widget
+    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest PodCertificateRequest Ingress ServiceCIDR
+    PodDisruptionBudget CSINode VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition DeviceTaintRule ResourceClaim FlowSchema
+    PriorityLevelConfiguration StorageVersionMigration Widget
   outcomes:
     "200":
       - created again, JSON patch of status with neither
@@ -219,6 +209,11 @@
       - deleted, dry PUT of finalize with uid
       - deleted, dry PUT of finalize with resourceVersion
       - deleted, dry PUT of finalize with uid and resourceVersion
+    "409 Operation cannot be fulfilled on RESOURCE: Precondition failed: UID in precondition: UID, UID in object meta: UID":
+      - created again, DELETE with uid
+      - created again, DELETE with uid and resourceVersion
+    "409 Operation cannot be fulfilled on RESOURCE: Precondition failed: ResourceVersion in precondition: N, ResourceVersion in object meta: N":
+      - created again, DELETE with resourceVersion
     "409 Operation cannot be fulfilled on RESOURCE: StorageError: invalid object, Code: N, Key: KEY, ResourceVersion: N, AdditionalErrorMsg: Precondition failed: UID in precondition: UID, UID in object meta: UID":
       - created again, PUT of finalize with uid
       - created again, PUT of finalize with uid and resourceVersion
@@ -228,8 +223,9 @@
       - created again, PUT of finalize with resourceVersion
       - created again, dry PUT of finalize with resourceVersion
 - kinds: Namespace Node PersistentVolumeClaim PersistentVolume Pod ReplicationController ResourceQuota APIService DaemonSet Deployment
-    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest Ingress ServiceCIDR PodDisruptionBudget
-    VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition ResourceClaim FlowSchema PriorityLevelConfiguration Widget
+    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest PodCertificateRequest Ingress ServiceCIDR
+    PodDisruptionBudget CSINode VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition DeviceTaintRule ResourceClaim FlowSchema
+    PriorityLevelConfiguration StorageVersionMigration Widget
   outcomes:
     404 RESOURCE not found:
       - deleted, PUT of status with neither
@@ -241,8 +237,9 @@
       - deleted, dry PUT of status with resourceVersion
       - deleted, dry PUT of status with uid and resourceVersion
 - kinds: Namespace Node PersistentVolumeClaim PersistentVolume Pod ReplicationController ResourceQuota APIService DaemonSet Deployment
-    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest Ingress ServiceCIDR PodDisruptionBudget
-    VolumeAttachment CustomResourceDefinition ResourceClaim FlowSchema PriorityLevelConfiguration Widget
+    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest PodCertificateRequest Ingress ServiceCIDR
+    PodDisruptionBudget CSINode VolumeAttachment CustomResourceDefinition DeviceTaintRule ResourceClaim FlowSchema
+    PriorityLevelConfiguration StorageVersionMigration Widget
   outcomes:
     404 RESOURCE not found:
       - deleted, apply of status with neither
@@ -250,8 +247,9 @@
       - deleted, apply of status with resourceVersion
       - deleted, apply of status with uid and resourceVersion
 - kinds: Namespace Node PersistentVolumeClaim PersistentVolume Pod ReplicationController ResourceQuota Service APIService DaemonSet Deployment
-    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest Ingress ServiceCIDR PodDisruptionBudget
-    VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition ResourceClaim FlowSchema PriorityLevelConfiguration
+    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest PodCertificateRequest Ingress ServiceCIDR
+    PodDisruptionBudget CSINode VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition DeviceTaintRule ResourceClaim FlowSchema
+    PriorityLevelConfiguration StorageVersionMigration
   outcomes:
     "200":
       - created again, strategic patch of status with neither
@@ -263,16 +261,10 @@
     "409 Operation cannot be fulfilled on RESOURCE: the object has been modified; please apply your changes to the latest version and try again":
       - created again, strategic patch of status with resourceVersion
       - created again, strategic patch of status with uid and resourceVersion
-- kinds: Namespace CustomResourceDefinition
-  outcomes:
-    "409 Operation cannot be fulfilled on RESOURCE: Precondition failed: UID in precondition: UID, UID in object meta: UID":
-      - created again, DELETE with uid
-      - created again, DELETE with uid and resourceVersion
-    "409 Operation cannot be fulfilled on RESOURCE: Precondition failed: ResourceVersion in precondition: N, ResourceVersion in object meta: N":
-      - created again, DELETE with resourceVersion
 - kinds: Namespace Node PersistentVolumeClaim PersistentVolume Pod ReplicationController ResourceQuota Service APIService DaemonSet Deployment
-    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest Ingress ServiceCIDR PodDisruptionBudget
-    VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition ResourceClaim
+    ReplicaSet StatefulSet HorizontalPodAutoscaler CronJob Job CertificateSigningRequest PodCertificateRequest Ingress ServiceCIDR
+    PodDisruptionBudget CSINode VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition DeviceTaintRule ResourceClaim
+    StorageVersionMigration
   outcomes:
     422 metadata.uid:
       - created again, JSON patch of status with uid
@@ -506,14 +498,16 @@
     "409 Operation cannot be fulfilled on RESOURCE: uid mismatch: the provided object specified uid UID, and no existing object was found":
       - deleted, apply of status with uid
       - deleted, apply of status with uid and resourceVersion
-- kinds: APIService PodDisruptionBudget CSIDriver CSINode CSIStorageCapacity VolumeAttachment MutatingWebhookConfiguration
-    ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration CustomResourceDefinition Lease RuntimeClass
-    Widget
+- kinds: APIService ClusterTrustBundle PodCertificateRequest PodDisruptionBudget CSIDriver CSINode CSIStorageCapacity VolumeAttachment
+    MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration ValidatingAdmissionPolicy
+    ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration CustomResourceDefinition Lease RuntimeClass DeviceTaintRule
+    StorageVersionMigration Widget
   outcomes:
     422 metadata.resourceVersion:
       - created again, PUT with neither
       - created again, dry PUT with neither
-- kinds: APIService PodDisruptionBudget VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition Widget
+- kinds: APIService PodCertificateRequest PodDisruptionBudget CSINode VolumeAttachment ValidatingAdmissionPolicy CustomResourceDefinition
+    DeviceTaintRule StorageVersionMigration Widget
   outcomes:
     422 metadata.resourceVersion:
       - created again, PUT of status with neither
@@ -561,13 +555,6 @@
     '409 Operation cannot be fulfilled on Event "stale-eventsevent": the ResourceVersion in the precondition (N) does not match the ResourceVersion in record (N). The object might have been modified':
       - created again, DELETE with resourceVersion
       - created again, DELETE of all with resourceVersion
-- kinds: Job
-  outcomes:
-    422 metadata.uid,spec.selector,spec.template.metadata.labels[batch.kubernetes.io/controller-uid],spec.template.metadata.labels[controller-uid]:
-      - created again, JSON patch with uid
-      - created again, apply with uid
-      - created again, merge patch with uid
-      - created again, strategic patch with uid
 - kinds: CertificateSigningRequest
   outcomes:
     "200":
@@ -623,6 +610,13 @@
       - created again, PUT of approval with uid and resourceVersion
       - created again, dry PUT of approval with uid
       - created again, dry PUT of approval with uid and resourceVersion
+- kinds: CustomResourceDefinition
+  outcomes:
+    "409 Operation cannot be fulfilled on RESOURCE: precondition failed: UID in precondition: UID, UID in object meta: UID":
+      - created again, DELETE with uid
+      - created again, DELETE with uid and resourceVersion
+    "409 Operation cannot be fulfilled on RESOURCE: precondition failed: ResourceVersion in precondition: N, ResourceVersion in object meta: N":
+      - created again, DELETE with resourceVersion
 - kinds: FlowSchema PriorityLevelConfiguration Widget
   outcomes:
     "200":

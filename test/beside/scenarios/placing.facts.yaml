@@ -102,18 +102,14 @@ a claim for one pod only:
   - {}
   - Pod/one:
       phase: Pending
-      placing:
-        - Unschedulable
-        - pod has unbound immediate PersistentVolumeClaims. not found
-  - Pod/one:
+      placing: placed
+  - Pod/two:
+      phase: Pending
       placing:
         - Unschedulable
         - node(s) didn't match Pod's node affinity/selector, node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access
           mode already in-use by another pod
         - "preemption: No preemption victims found for incoming pod, Preemption is not helpful for scheduling"
-    Pod/two:
-      phase: Pending
-      placing: placed
 a device of a class that does not exist:
   - Pod/one:
       phase: Pending
