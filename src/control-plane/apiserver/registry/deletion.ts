@@ -43,11 +43,13 @@ export function checkPreconditions(target: Target, object: KubeObject, options: 
   const { uid, resourceVersion } = options.preconditions ?? {};
   const { metadata } = object;
   if (target.row.strategy.deleting) {
+    // Namespaces and CRDs each have their own check in Kubernetes, and the texts differ by this letter.
+    const failed = target.row.kind === "Namespace" ? "Precondition failed" : "precondition failed";
     const wrong = (what: string, a: string, b: string) =>
       conflict(
         { group: target.row.group, resource: target.row.resource },
         target.name,
-        `Precondition failed: ${what} in precondition: ${a}, ${what} in object meta: ${b}`,
+        `${failed}: ${what} in precondition: ${a}, ${what} in object meta: ${b}`,
       );
     if (uid !== undefined && uid !== metadata.uid) throw wrong("UID", uid, metadata.uid ?? "");
     if (resourceVersion !== undefined && resourceVersion !== metadata.resourceVersion)
