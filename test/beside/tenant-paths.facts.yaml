@@ -1,15 +1,14 @@
 - kinds: ConfigMap Endpoints Event LimitRange PersistentVolumeClaim Pod PodTemplate ReplicationController ResourceQuota Secret ServiceAccount
-    Service ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent HorizontalPodAutoscaler CronJob Job Ingress
-    NetworkPolicy PodDisruptionBudget RoleBinding Role CSIStorageCapacity Lease EndpointSlice ResourceClaim ResourceClaimTemplate Widget
+    Service ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent HorizontalPodAutoscaler CronJob Job
+    PodCertificateRequest Ingress NetworkPolicy PodDisruptionBudget RoleBinding Role CSIStorageCapacity Lease EndpointSlice ResourceClaim
+    ResourceClaimTemplate Widget
   succeeded:
     - get /namespaces/team/R
     - watch /namespaces/team/R
-    - get from other /namespaces/team/R
     - create /namespaces/team/R
     - delete /namespaces/team/R
     - get /watch/namespaces/team/R
     - watch /watch/namespaces/team/R
-    - get from other /watch/namespaces/team/R
     - get /namespaces/team/R/N
     - watch /namespaces/team/R/N
     - get from other /namespaces/team/R/N
@@ -21,12 +20,10 @@
     - watch /watch/namespaces/team/R/N
     - get /namespaces/team/R/
     - watch /namespaces/team/R/
-    - get from other /namespaces/team/R/
     - create /namespaces/team/R/
     - delete /namespaces/team/R/
     - get /watch/namespaces/team/R/
     - watch /watch/namespaces/team/R/
-    - get from other /watch/namespaces/team/R/
     - get /namespaces/team/R/N/
     - watch /namespaces/team/R/N/
     - get from other /namespaces/team/R/N/
@@ -45,6 +42,14 @@
     - delete /namespaces/team/R%2FN
     - get /watch/namespaces/team/R%2FN
     - watch /watch/namespaces/team/R%2FN
+- kinds: ConfigMap Endpoints Event LimitRange PersistentVolumeClaim Pod PodTemplate ReplicationController ResourceQuota Secret ServiceAccount
+    Service ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent HorizontalPodAutoscaler CronJob Job Ingress
+    NetworkPolicy PodDisruptionBudget RoleBinding Role CSIStorageCapacity Lease EndpointSlice ResourceClaim ResourceClaimTemplate Widget
+  succeeded:
+    - get from other /namespaces/team/R
+    - get from other /watch/namespaces/team/R
+    - get from other /namespaces/team/R/
+    - get from other /watch/namespaces/team/R/
 - kinds: Namespace
   succeeded:
     - get /R/team
@@ -81,7 +86,7 @@
     - get from other /R/team/status/
     - patch /R/team/status/
 - kinds: PersistentVolumeClaim Pod ReplicationController ResourceQuota Service DaemonSet Deployment ReplicaSet StatefulSet
-    HorizontalPodAutoscaler CronJob Job Ingress PodDisruptionBudget ResourceClaim Widget
+    HorizontalPodAutoscaler CronJob Job PodCertificateRequest Ingress PodDisruptionBudget ResourceClaim Widget
   succeeded:
     - get /namespaces/team/R/N/status
     - watch /namespaces/team/R/N/status
