@@ -559,6 +559,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "control-plane/apiserver/actions": {
     may: [
+      "control-plane/apiserver/validation",
       "control-plane/apiserver/tokens",
       "kube/meta",
       "kube/schema",

@@ -17,7 +17,7 @@ export class ReleaseRefused extends Error {
   override readonly name = "ReleaseRefused";
 }
 
-export const formatReleaseRecord = ({ minor, isChosen }: ReleaseRecord): string => JSON.stringify({ minor, isChosen });
+export const formatReleaseRecord = ({ minor, isChosen }: ReleaseRecord): string => `{"minor":${minor},"isChosen":${isChosen}}`;
 
 /** Returns undefined if the text is damaged. */
 export function parseReleaseRecord(text: string): ReleaseRecord | undefined {

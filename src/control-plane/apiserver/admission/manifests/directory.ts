@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../../kube/meta/index.ts";
+import { encodeJson, type KubeObject, parseJson } from "../../../../kube/meta/index.ts";
 import { loadManifests, type ManifestFile, type ManifestPlugin } from "./load.ts";
 
 /** Holds the objects in the `staticManifestsDir` of one admission plugin. */
@@ -33,11 +33,11 @@ export class ManifestDirectory {
 
   /** Returns all files as one text, so that the folder can be followed like a single file. */
   read(): string {
-    return JSON.stringify(this.#readFiles());
+    return encodeJson(this.#readFiles());
   }
   /** Replaces the objects with those in a result of `read`. If it throws, the former objects stay. */
   use(contents: string): void {
-    this.#objects = loadManifests(this.plugin, JSON.parse(contents) as readonly ManifestFile[]);
+    this.#objects = loadManifests(this.plugin, parseJson(contents) as readonly ManifestFile[]);
     this.#contents = contents;
     this.#generation++;
   }

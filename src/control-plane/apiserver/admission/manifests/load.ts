@@ -12,10 +12,7 @@ import { assertDefined } from "../../../../lib/base/index.ts";
 import { GROUP, nameOf, objectAt, objectsAt, textAt } from "../../policies/index.ts";
 import { metaErrors, rulesOf, STATIC_SUFFIX } from "../../validation/index.ts";
 
-export interface ManifestFile {
-  readonly path: string;
-  readonly text: string;
-}
+export type ManifestFile = { readonly path: string; readonly text: string };
 
 const KINDS_OF_PLUGINS = {
   MutatingAdmissionWebhook: ["MutatingWebhookConfiguration"],
