@@ -148,6 +148,30 @@ describe("a cluster of 0.3.0", { timeout: 600_000 }, () => {
       expect(JSON.parse(await at.done("status", "-o", "json", ...D)).versions).toEqual({ cluster: 3, newest: 3, blockers: [] });
       expect(await at.done("status", ...D)).not.toContain("finish-upgrade");
     }));
+
+  test("of `up` keeps a chosen release of Kubernetes through finish-upgrade and a restore, and never lowers it", () =>
+    withRecorded("killed.gz", undefined, async () => {
+      const D = ["--data-dir", "d"] as const;
+      const up = (...flags: string[]) => at.run(["up", "--detach", "--timeout", "120s", ...flags, ...D]);
+      const servedAfterUp = async (...flags: string[]) => {
+        expect(await up(...flags)).toMatchObject({ code: 0 });
+        return JSON.parse(await at.done("status", "-o", "json", ...D)).kubernetes;
+      };
+      expect((await up("--kubernetes", "1.37")).stderr).toContain("only after `trimast finish-upgrade`");
+      expect(at.clusterFile("d").spec, "0.10.0 would refuse this setting").not.toHaveProperty("kubernetes");
+      expect(await servedAfterUp("--kubernetes", "1.36")).toBe("1.36");
+      expect(await at.done("finish-upgrade", "--yes", "--timeout", "60s", ...D)).toContain("serves Kubernetes 1.36, as was chosen");
+
+      await at.done("snapshot", "save", "backup", ...D);
+      await at.done("down", ...D);
+      rmSync(at.path("d"), { recursive: true });
+      await at.done("snapshot", "restore", "backup", ...D);
+      expect(await servedAfterUp()).toBe("1.36");
+      await at.done("down", ...D);
+      expect(await servedAfterUp("--kubernetes", "1.37")).toBe("1.37");
+      await at.done("down", ...D);
+      expect((await up("--kubernetes", "1.36")).stderr).toContain("cannot go back to 1.36");
+    }));
 });
 
 test.skipIf(lacks(missingProgram("etcd")))("a member that does not know the request is named", async () => {

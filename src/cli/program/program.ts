@@ -132,6 +132,7 @@ function addApi(program: Command, out: Out, done: Done): void {
     .option("--etcd-certfile <file>", "client certificate for the store")
     .option("--etcd-keyfile <file>", "key of the client certificate")
     .option("--listen <address>", "host:port of the API", "127.0.0.1:6443")
+    .addOption(kubernetesOption())
     .action(async (flags) => done(await (await import("../verbs/apiserver.ts")).apiserver(flags, out)));
   // This entry exists only for the help. `runProgram` runs the command itself.
   program.command("kube-apiserver [flags...]").allowUnknownOption();

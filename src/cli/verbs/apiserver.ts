@@ -19,6 +19,7 @@ export interface ApiserverFlags {
   readonly etcdCertfile?: string;
   readonly etcdKeyfile?: string;
   readonly listen: string;
+  readonly kubernetes?: string;
   readonly dataDir?: string;
 }
 
@@ -41,7 +42,7 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
   const server = `https://${flags.listen}`;
   validateApiDirectory(dataDir);
   const spec = await readSpec(dataDir, out);
-  const settings = { ...spec, ...omitUndefined({ serving: spec?.masters[0]?.serving }) };
+  const settings = { ...spec, ...omitUndefined({ serving: spec?.masters[0]?.serving, kubernetes: flags.kubernetes }) };
   // Each server has its own audit log, because several may share the directory.
   const auditLog = ownedPath(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
   const certificates = apiCertificateSource(dataDir, spec, server);

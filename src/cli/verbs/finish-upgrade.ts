@@ -35,7 +35,7 @@ export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promis
     members: clientOptionsPerMember,
     timeoutMs,
     confirm: async ({ kubernetesIsBehind }) => {
-      if (kubernetesIsBehind && dataDir !== undefined) await warnAboutOldNodes(dataDir, out);
+      if (kubernetesIsBehind) await warnAboutOldNodes(dataDir, out);
       return flags.yes === true || askForConfirmation();
     },
     // Every event other than a warning reports a backup that a member has saved.
@@ -50,9 +50,9 @@ export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promis
 }
 
 /** An old node keeps working, but refuses the pods that use a volume source of the new release of Kubernetes. */
-async function warnAboutOldNodes(dataDir: string, out: Out): Promise<void> {
+async function warnAboutOldNodes(dataDir: string | undefined, out: Out): Promise<void> {
   const { observeNodes } = await import("../../operations/observe/api/index.ts");
-  const nodes = await observeNodes(dataDir, await observeWholeCluster(dataDir));
+  const nodes = dataDir === undefined ? undefined : await observeNodes(dataDir, await observeWholeCluster(dataDir));
   const names = nodes?.real.filter(({ release }) => release !== null && release !== VERSION).map(({ name }) => name);
   if (names?.length === 0) return;
   const subject =

@@ -112,19 +112,12 @@ function finishUpgradeMethod(member: StoreMember, api: MemberApi, { status }: Ad
     await member.gate.admin(context);
     // Wait for a linearizable read barrier, so that the members' versions are up to date.
     await member.readable(context);
-    const raisedVersion = !dryRun && (await raiseClusterVersion(context));
+    const raised = !dryRun && (await raiseClusterVersion(context));
     // Only now is it certain that all masters can serve the latest release of Kubernetes.
-    const raisedKubernetes = !dryRun && status().kubernetes !== undefined && (await raiseServedKubernetes(member, api, context));
+    if (!dryRun && status().kubernetes !== undefined) await raiseServedKubernetes(member, api, context);
     const { release: kubernetes = "", isBehind: kubernetesIsBehind = false } = status().kubernetes ?? {};
     // `blockers` lists the members that prevent raising the cluster version to the newest one that this release supports.
     const { cluster: clusterVersion, newest: newestVersion, blockers } = member.versions;
-    return {
-      clusterVersion,
-      newestVersion,
-      raised: raisedVersion || raisedKubernetes,
-      blockers: [...blockers],
-      kubernetes,
-      kubernetesIsBehind,
-    };
+    return { clusterVersion, newestVersion, raised, blockers: [...blockers], kubernetes, kubernetesIsBehind };
   });
 }

@@ -26,14 +26,13 @@ export function readServedKubernetes(member: StoreMember): MasterStatus["kuberne
   return record && { release: `${KUBERNETES_MAJOR}.${record.minor}`, isBehind: !record.isChosen && record.minor < LATEST_RELEASE.minor };
 }
 
-/** Makes all API servers serve the latest release, unless a user has chosen the present one. Resolves with true if it raised the release. */
-export async function raiseServedKubernetes(member: StoreMember, store: Pick<EtcdApi, "txn">, context: CallContext): Promise<boolean> {
-  if (readServedKubernetes(member)?.isBehind !== true) return false;
+/** Makes all API servers serve the latest release, unless a user has chosen the present one. */
+export async function raiseServedKubernetes(member: StoreMember, store: Pick<EtcdApi, "txn">, context: CallContext): Promise<void> {
+  if (readServedKubernetes(member)?.isBehind !== true) return;
   const key = utf8(RELEASE_RECORD_KEY);
   const value = utf8(formatReleaseRecord({ minor: LATEST_RELEASE.minor, isChosen: false }));
   // The comparison keeps a choice that a starting master has stored meanwhile.
   const target = { kind: "mod", number: readRecord(member)?.revision ?? 0 } as const;
   const compare = [{ key, rangeEnd: NO_BYTES, result: "equal", target } as const];
-  const { succeeded } = await store.txn(context, { kind: "txn", compare, success: [putRequest({ key, value })], failure: [] });
-  return succeeded;
+  await store.txn(context, { kind: "txn", compare, success: [putRequest({ key, value })], failure: [] });
 }

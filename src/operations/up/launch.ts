@@ -124,8 +124,10 @@ async function spawnMasters(supervisor: Supervisor, plan: UpPlan): Promise<void>
   const names = spec.masters.map((m) => m.name);
   try {
     await supervisor.start(names);
-    const provenance = buildProvenance(spec, plan);
-    const started = { spec, origin, startedBy: "up", provenance } as const;
+    // The store keeps the release of Kubernetes. In the file it would outlive a later choice, and make 0.10.0 refuse a rollback.
+    const { kubernetes: _choice, ...storedSpec } = spec;
+    const provenance = buildProvenance(storedSpec, plan);
+    const started = { spec: storedSpec, origin, startedBy: "up", provenance } as const;
     updateClusterFile(dataDir, (before) => ({ formatVersion: 1, masters: [], ...before, ...started }));
     if (supervisor.running.length === 1 && names.length > 1) {
       await supervisor.recorded();

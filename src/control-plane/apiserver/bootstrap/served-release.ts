@@ -1,5 +1,4 @@
 import {
-  DEFAULT_NAMESPACE_KEY,
   decideRelease,
   formatReleaseRecord,
   type KubernetesRelease,
@@ -20,10 +19,15 @@ export interface ReleaseChoice {
   readonly newestRelease?: (() => Promise<KubernetesRelease>) | undefined;
 }
 
+/** Every API server keeps a Lease, also where Kubernetes has created all namespaces. */
+const WRITTEN_BY_EVERY_SERVER = ["/registry/namespaces/", "/registry/leases/"];
+
 function requireRecord(value: Uint8Array): ReleaseRecord {
   const record = parseReleaseRecord(utf8Text(value));
   if (record === undefined)
-    throw new ReleaseRefused(`the key ${RELEASE_RECORD_KEY} is damaged, so the cluster's release of Kubernetes is unknown`);
+    throw new ReleaseRefused(
+      `the key ${RELEASE_RECORD_KEY} is damaged, so the cluster's release of Kubernetes is unknown: start it once with ${LATEST_RELEASE.name} as its release`,
+    );
   return record;
 }
 
@@ -57,7 +61,8 @@ export class ServedRelease {
     this.#raise(await this.#agree());
     const follow = (): void => {
       const stored = this.#cacher.get(RELEASE_RECORD_KEY);
-      if (stored !== undefined) this.#raise(releaseOfMinor(requireRecord(stored.value).minor));
+      const record = stored && parseReleaseRecord(utf8Text(stored.value));
+      if (record !== undefined) this.#raise(releaseOfMinor(record.minor));
     };
     this.#cacher.subscribe(resourceOf(RELEASE_RECORD_KEY), { change: follow, broken: follow });
     follow();
@@ -67,12 +72,14 @@ export class ServedRelease {
   async #agree(): Promise<KubernetesRelease> {
     const { release: chosen, newestRelease } = this.#choice;
     const newest = (await newestRelease?.()) ?? LATEST_RELEASE;
-    // A new cluster's record is stored before its namespaces, so the cache cannot have only those.
-    const namespace = this.#cacher.get(DEFAULT_NAMESPACE_KEY);
-    const hasOwnObjects = namespace !== undefined && formatOf(namespace.value) !== "protobuf";
+    // A new cluster's record is stored before its objects, so the cache cannot have only those.
+    const hasOwnObjects = WRITTEN_BY_EVERY_SERVER.some((prefix) =>
+      Iterator.from(this.#cacher.below(prefix)).some(({ value }) => formatOf(value) !== "protobuf"),
+    );
     let stored: { readonly value: Uint8Array; readonly revision: number } | undefined = this.#cacher.get(RELEASE_RECORD_KEY);
     for (;;) {
-      const record = stored && requireRecord(stored.value);
+      // The latest release loses nothing, so choosing it may replace a damaged record.
+      const record = stored && (chosen === LATEST_RELEASE ? parseReleaseRecord(utf8Text(stored.value)) : requireRecord(stored.value));
       const { release, store } = decideRelease({ record, hasOwnObjects, chosen, newest });
       if (store === undefined) return release;
       const written = await this.#store.update(RELEASE_RECORD_KEY, stored?.revision ?? 0, utf8(formatReleaseRecord(store)));

@@ -66,6 +66,7 @@ export async function podCertificateFault(
   if (mountsSigner(pod, signerName)) return undefined;
   // RBAC would read a slash in the resource as the start of a subresource.
   const signer = { group: "certificates.k8s.io", resource: signerName.replaceAll("/", ":") };
-  if (await isAuthorized({ ...signer, verb: "request-podcertificate-signer", user, namespace, name, work })) return undefined;
+  if (await isAuthorized({ ...signer, verb: "request-serviceaccounts-podcertificate-signer", user, namespace, name, work }))
+    return undefined;
   return `pod ${podName} does not mount a podCertificate projected volume for signer ${quote(signerName)}`;
 }

@@ -2,7 +2,7 @@ import { findRelease, KUBERNETES_MAJOR, type KubernetesRelease, SERVED_RELEASES 
 
 /** The store holds the served release under this key, so that backups, clones and all API servers of a cluster agree on it. */
 export const RELEASE_RECORD_KEY = "/registry/trimast/release";
-/** Every cluster has this key, so it shows whether a store has been used for Kubernetes, and by whom. */
+/** Every cluster has this key, so it shows whether a store has been used for Kubernetes. */
 export const DEFAULT_NAMESPACE_KEY = "/registry/namespaces/default";
 /** Trimast 0.10.0 and earlier releases served this minor release, and stored no record of it. */
 export const UNRECORDED_MINOR = 36;

@@ -73,6 +73,21 @@ test("a server refuses to lower the release, to pass the cap, and to guess", asy
   await expect(capped.api.ready).rejects.toThrow("only after `trimast finish-upgrade`");
   await capped.etcd.put({}, putRequest({ key: utf8(RELEASE_RECORD_KEY), value: utf8("?") }));
   await expect((await open({ etcd: capped.etcd }, { waits: false })).api.ready).rejects.toThrow("is damaged");
+  expect(await describeApi((await open({ etcd: capped.etcd, release: LATEST_RELEASE })).admin)).toEqual(LATEST);
+});
+
+test("without a record, a cluster of Kubernetes is served as the latest release, unless Trimast has served it before", async () => {
+  const openWith = async (objects: Record<string, Uint8Array>) => {
+    const { etcd } = await open({ release: LATEST_RELEASE, newestRelease: async () => PREVIOUS_RELEASE }, { waits: false });
+    for (const [key, value] of Object.entries(objects)) await etcd.put({}, putRequest({ key: utf8(key), value }));
+    return (await get<{ gitVersion: string }>((await open({ etcd })).admin, "/version")).gitVersion;
+  };
+  // This is Kubernetes' protobuf envelope around a Namespace with the name "default".
+  const namespace = Buffer.from("k8s\0\n\x0f\n\x02v1\x12\tNamespace\x12\x0b\n\t\n\x07default", "latin1");
+  const imported = { "/registry/namespaces/default": namespace };
+  const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "apiserver-a", namespace: "kube-system" } };
+  expect(await openWith(imported)).toBe(LATEST.version);
+  expect(await openWith({ ...imported, "/registry/leases/kube-system/apiserver-a": utf8(JSON.stringify(lease)) })).toBe(PREVIOUS.version);
 });
 
 test("a test cluster serves the chosen release with its controllers, and so do its clones", async () => {

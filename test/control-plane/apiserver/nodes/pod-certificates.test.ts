@@ -69,7 +69,7 @@ describe("a node", () => {
       apiGroups: ["certificates.k8s.io"],
       resources: ["example.com:granted"],
       resourceNames: ["default"],
-      verbs: ["request-podcertificate-signer"],
+      verbs: ["request-serviceaccounts-podcertificate-signer"],
     };
     await admin.resource(RESOURCES.roles, "default").create({ metadata: { name: "signer" }, rules: [rule] });
     await admin.resource(RESOURCES.roleBindings, "default").create({
