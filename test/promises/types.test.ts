@@ -11,6 +11,8 @@ import { exportedNames, type ReleaseTypes, readTypes } from "./types.ts";
 const ROOT = resolve(import.meta.dirname, "../..");
 /** Exports since the last recorded release. Each is promised with the next one, so it is added here on purpose, never by accident. */
 const ADDED: Readonly<Record<string, readonly string[]>> = {};
+/** Kubernetes has removed these types of alpha fields, and the changelog gives the upgrade step. */
+const REMOVED = ["NodeAllocatableResourceMapping"];
 /** A program has no use for these classes, and each would freeze a large part of the source. */
 const INTERNAL_CLASSES = /^class (StoreMember|ApiServer|Http2Connection|Peers|Cacher|Injector)\b/gm;
 
@@ -29,7 +31,7 @@ beforeAll(async () => {
 test("an entry point exports what a release has promised, and the listed additions", async () => {
   const values = await readExports(ROOT);
   const now = exportedNames(types);
-  for (const [entry, names] of promised.flatMap(Object.entries)) expect(missing(names, now[entry]), entry).toEqual([]);
+  for (const [entry, names] of promised.flatMap(Object.entries)) expect(missing(missing(names, now[entry]), REMOVED), entry).toEqual([]);
   const added = Object.entries(now).flatMap(([entry, names]) => {
     expect(missing(Object.keys(values[entry] ?? {}), names), `values of ${entry} without a declaration`).toEqual([]);
     const news = missing(
