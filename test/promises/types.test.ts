@@ -10,7 +10,47 @@ import { exportedNames, type ReleaseTypes, readTypes } from "./types.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 /** Exports since the last recorded release. Each is promised with the next one, so it is added here on purpose, never by accident. */
-const ADDED: Readonly<Record<string, readonly string[]>> = {};
+const ADDED: Readonly<Record<string, readonly string[]>> = {
+  "./client": [
+    "CSINodeStatus",
+    "ClusterTrustBundle",
+    "ClusterTrustBundleSpec",
+    "DeviceDerivedAttribute",
+    "DeviceTaintRule",
+    "DeviceTaintRuleSpec",
+    "DeviceTaintRuleStatus",
+    "DeviceTaintSelector",
+    "EvictionResponder",
+    "GroupResource",
+    "JobSchedulingConfiguration",
+    "NodeAllocatableMappedResources",
+    "NodeAllocatableMapping",
+    "NodeAllocatableOverhead",
+    "NodeAllocatableOverheadResources",
+    "NodeAllocatableResource",
+    "NodePodPreemptionPolicy",
+    "PodCertificateRequest",
+    "PodCertificateRequestSpec",
+    "PodCertificateRequestStatus",
+    "PodVolumeHealth",
+    "StorageHealth",
+    "StorageHealthCondition",
+    "StorageVersionMigration",
+    "StorageVersionMigrationSpec",
+    "StorageVersionMigrationStatus",
+    "TopologyConstraint",
+    "VolumeHealthCondition",
+    "VolumeHealthStatus",
+    "WorkloadPodGroupAllDisruptionMode",
+    "WorkloadPodGroupBasicSchedulingPolicy",
+    "WorkloadPodGroupDisruptionMode",
+    "WorkloadPodGroupGangSchedulingPolicy",
+    "WorkloadPodGroupResourceClaim",
+    "WorkloadPodGroupSchedulingConstraints",
+    "WorkloadPodGroupSchedulingPolicy",
+    "WorkloadPodGroupSingleDisruptionMode",
+  ],
+};
 /** Kubernetes has removed these types of alpha fields, and the changelog gives the upgrade step. */
 const REMOVED = ["NodeAllocatableResourceMapping"];
 /** A program has no use for these classes, and each would freeze a large part of the source. */

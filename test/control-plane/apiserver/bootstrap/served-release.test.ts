@@ -78,7 +78,9 @@ test("a server refuses to lower the release, to pass the cap, and to guess", asy
 
 test("without a record, a cluster of Kubernetes is served as the latest release, unless Trimast has served it before", async () => {
   const openWith = async (objects: Record<string, Uint8Array>) => {
-    const { etcd } = await open({ release: LATEST_RELEASE, newestRelease: async () => PREVIOUS_RELEASE }, { waits: false });
+    // A server that refuses to start leaves an empty store.
+    const { etcd, api } = await open({ release: LATEST_RELEASE, newestRelease: async () => PREVIOUS_RELEASE }, { waits: false });
+    await expect(api.ready).rejects.toThrow();
     for (const [key, value] of Object.entries(objects)) await etcd.put({}, putRequest({ key: utf8(key), value }));
     return (await get<{ gitVersion: string }>((await open({ etcd })).admin, "/version")).gitVersion;
   };
