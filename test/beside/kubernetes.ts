@@ -133,6 +133,9 @@ async function startApi(running: Programs, directory: string, { hasLateWatches =
     "client-ca-file": ca,
     "tls-cert-file": file("server.crt", keys.server.cert),
     "tls-private-key-file": file("server.key", keys.server.key),
+    // Real clusters have a certificate for aggregated APIs, and it adds a health check.
+    "proxy-client-cert-file": join(directory, "server.crt"),
+    "proxy-client-key-file": join(directory, "server.key"),
     "service-account-issuer": "https://kubernetes.default.svc.cluster.local",
     "service-account-signing-key-file": tokens,
     "service-account-key-file": file(

@@ -156,7 +156,7 @@ export const EXAMPLES: readonly Example[] = [
     page: "testing/envtest.md",
     // A real suite would need controller-runtime from the internet. test/integration/kube-apiserver.test.ts starts both as envtest does.
     files: { "bin/go": script('for program in etcd kube-apiserver; do "$KUBEBUILDER_ASSETS/$program" --version; done') },
-    shows: /etcd Version: .*Kubernetes v1\.36/s,
+    shows: /etcd Version: .*Kubernetes v1\.37/s,
   },
   {
     page: "testing/ci.md",

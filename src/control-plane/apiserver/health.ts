@@ -54,7 +54,6 @@ const HOOKS = [
   "apiservice-status-local-available-controller",
   "apiservice-status-remote-available-controller",
   "apiservice-registration-controller",
-  "apiservice-wait-for-first-sync",
   "apiservice-discovery-controller",
   "kube-apiserver-autoregistration",
 ] as const;

@@ -81,7 +81,7 @@ test("refusals come in the form that the client reads", async () => {
 
 test("a server tells people and scrapers how it is", async () => {
   const read = (path: string) => at.as("root", ["system:masters"]).text({ method: "GET", path, accept: "text/plain" });
-  expect(await read("/statusz")).toMatch(/kube-apiserver statusz.*Up: 0 hr 0\d min \d\d sec.*Binary version: 1\.36/s);
+  expect(await read("/statusz")).toMatch(/kube-apiserver statusz.*Up: 0 hr 0\d min \d\d sec.*Binary version: 1\.37/s);
   expect(await read("/flagz")).toContain("authorization-mode=[Node,RBAC]");
   const program = (kind: string) =>
     at.as("root", ["system:masters"]).json({
