@@ -150,9 +150,9 @@ describe("a cluster of 0.3.0", { timeout: 600_000 }, () => {
     }));
 
   test("of `up` keeps a chosen release of Kubernetes through finish-upgrade and a restore, and never lowers it", () =>
-    withRecorded("killed.gz", undefined, async () => {
+    withRecorded("stopped.gz", undefined, async () => {
       const D = ["--data-dir", "d"] as const;
-      const up = (...flags: string[]) => at.run(["up", "--detach", "--timeout", "120s", ...flags, ...D]);
+      const up = (...flags: string[]) => at.run(["up", "--detach", ...flags, ...D]);
       const servedAfterUp = async (...flags: string[]) => {
         expect(await up(...flags)).toMatchObject({ code: 0 });
         return JSON.parse(await at.done("status", "-o", "json", ...D)).kubernetes;
