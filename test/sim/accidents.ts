@@ -169,7 +169,7 @@ async function silentLoss(scene: Scene): Promise<void> {
 /** Truncates a voter's WAL during a demotion, so the lost batch may contain the demotion itself. */
 async function damageInDemotion(scene: Scene): Promise<void> {
   const { stage, operator, random, leader, majority, minority } = scene;
-  if (leader.member?.versions.cluster !== 2) return;
+  if ((leader.member?.versions.cluster ?? 0) < 2) return;
   const voters = [...majority, ...minority];
   const victim = pick(random, voters);
   const demotion = operator.demote(pick(random, voters));

@@ -120,7 +120,7 @@ export class Clients {
   #administer(node: Node | undefined, random: Random): Promise<unknown> {
     const revision = Math.max(1, (node?.member?.mvcc.revision() ?? 0) - random.below(30));
     // A cluster of version 1 can go back to release 0.3.0, which an oversized name would crash.
-    const mayBeLong = this.#stage.nodes.every((each) => each.member?.versions?.cluster === 2) && random.chance(1, 4);
+    const mayBeLong = this.#stage.nodes.every((each) => (each.member?.versions?.cluster ?? 0) >= 2) && random.chance(1, 4);
     const role = mayBeLong ? "r".repeat(pick(random, NAME_BYTES)) : pick(random, ["root", "r1", "r2"]);
     return this.#stage.ask(node, async (api) => {
       switch (random.below(8)) {

@@ -97,7 +97,7 @@ export class Operator {
     if (this.isChanging || voters.length === 0) return undefined;
     const learner = this.#stage.nodes.find((node) => !voters.includes(node));
     const shrinks = learner === undefined && voters.length > VOTERS_MIN && this.#random.chance(2, 3);
-    const demotes = shrinks && this.#stage.leader?.member?.versions?.cluster === 2 && this.#random.chance(1, 2);
+    const demotes = shrinks && (this.#stage.leader?.member?.versions?.cluster ?? 0) >= 2 && this.#random.chance(1, 2);
     this.isChanging = true;
     if (learner !== undefined) await (this.#random.chance(1, 4) ? this.remove(learner) : this.#promote(learner));
     else if (demotes) await this.demote(pick(this.#random, voters));
