@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { RELEASE_RECORD_KEY } from "../../src/kube/meta/index.ts";
 import { prefixEnd, rangeRequest } from "../../src/store/etcd/api/index.ts";
 import { TestKms } from "../control-plane/apiserver/encryption/kms.ts";
 import { TestApi } from "../kit/api.ts";
@@ -72,7 +73,9 @@ async function waysIn(prefix: string): Promise<readonly string[]> {
   const key = Buffer.from(prefix);
   const { kvs } = await store.api.range({}, rangeRequest({ key, rangeEnd: prefixEnd(key) }));
   await store.close();
-  return [...new Set(kvs.map(({ value }) => /^k8s:enc:[^:]+:v\d:[^:]+:/.exec(Buffer.from(value).toString("latin1"))?.[0] ?? "plain"))];
+  // The record of the release is no object. Masters read it without keys, and it holds only a number.
+  const objects = kvs.filter((kv) => Buffer.from(kv.key).toString() !== RELEASE_RECORD_KEY);
+  return [...new Set(objects.map(({ value }) => /^k8s:enc:[^:]+:v\d:[^:]+:/.exec(Buffer.from(value).toString("latin1"))?.[0] ?? "plain"))];
 }
 /** Masters rename and delete files meanwhile. */
 const filesWith = (text: string, directory: string): readonly string[] =>

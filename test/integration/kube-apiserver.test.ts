@@ -99,7 +99,7 @@ describe.skipIf(lacks(missingLinux()))("in envtest's place", () => {
     expect(runs).toEqual(Array(3).fill({ code: 0, stdout: `${folder}\n`, stderr: "" }));
     expect([folder.startsWith(shop.path("cache")), readdirSync(folder).sort()]).toEqual([true, ["etcd", "kube-apiserver", "kubectl"]]);
     const run = (name: string) => execFileSync(`${folder}/${name}`, ["--version"], { encoding: "utf8" });
-    expect([run("kubectl"), run("kube-apiserver")]).toEqual(["kubectl --version\n", "Kubernetes v1.36.0\n"]);
+    expect([run("kubectl"), run("kube-apiserver")]).toEqual(["kubectl --version\n", "Kubernetes v1.37.0\n"]);
     // The generated kubectl launcher must not be mistaken for a real kubectl on the PATH.
     expect((await shop.run(["envtest"], { env: { ...env, PATH: folder } })).stderr).toContain("no kubectl on the PATH");
 

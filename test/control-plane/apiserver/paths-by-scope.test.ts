@@ -93,7 +93,7 @@ test("a server tells people and scrapers how it is", async () => {
     kind: "Statusz",
     apiVersion: "config.k8s.io/v1beta1",
     metadata: { name: "kube-apiserver" },
-    emulationVersion: "1.36",
+    emulationVersion: "1.37",
   });
   expect(await program("Flagz")).toMatchObject({ kind: "Flagz", flags: { "authorization-mode": "[Node,RBAC]" } });
   await read("/metrics/slis");

@@ -51,7 +51,7 @@ test("a pod that fits nowhere is counted where it waits", async () => {
 });
 
 test("the version is told, and what is not there yet counts as nothing", async () => {
-  expect(await sum("kubernetes_build_info", 'major="1"', 'git_version="v1.36')).toBe(1);
+  expect(await sum("kubernetes_build_info", 'major="1"', 'git_version="v1.37')).toBe(1);
   expect(await sum("apiserver_client_certificate_expiration_seconds_count")).toBe(0);
   expect(await sum("scheduler_preemption_attempts_total")).toBe(0);
 });
