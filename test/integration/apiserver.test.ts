@@ -91,7 +91,7 @@ describe("one master with the role apiserver", () => {
 
   test("an anonymous client sees the version and nothing else", async () => {
     const anonymous = { "impersonate-user": "system:anonymous" };
-    expect((await api.request("GET", "/version", undefined, anonymous)).json()).toMatchObject({ major: "1", minor: "36" });
+    expect((await api.request("GET", "/version", undefined, anonymous)).json()).toMatchObject({ major: "1", minor: "37" });
     expect((await api.request("GET", MAPS, undefined, anonymous)).json()).toMatchObject({ code: 403, reason: "Forbidden" });
   });
 

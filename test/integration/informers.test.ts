@@ -74,7 +74,7 @@ test("the file that is given to users is read as any, also where the environment
     expect(found.getCurrentCluster()?.server).toBe(config.getCurrentCluster()?.server);
     // The shared address may lead to a master that is still starting.
     await until("the API is ready", () => new Health(found).readyz({}));
-    expect((await found.makeApiClient(VersionApi).getCode()).minor).toBe("36");
+    expect((await found.makeApiClient(VersionApi).getCode()).minor).toBe("37");
   } finally {
     if (before === undefined) delete process.env["KUBECONFIG"];
     else process.env["KUBECONFIG"] = before;

@@ -100,7 +100,9 @@ async function play(story: Story) {
   const random = seededRandom(story.seed).fork("fence");
   let refused = 0;
   let history: Awaited<ReturnType<typeof readHistory>> | undefined;
-  const world = await inWorld({ seed: story.seed, members: 3 }, async (stage) => {
+  // Releases are mixed only during an upgrade, so such a cluster has the last release's cluster version.
+  const foundingVersion = story.isMixed ? 2 : undefined;
+  const world = await inWorld({ seed: story.seed, members: 3, foundingVersion }, async (stage) => {
     const { nodes } = stage;
     if (story.isMixed) pick(random, nodes).release = assertDefined(earlierRelease(LAST_VERSION), "the last release");
     for (const node of nodes) void stage.world.start(node);
