@@ -48,7 +48,13 @@ const BESIDE: Record<string, object> = {
 
 test("every key has a sample, or a test of its own", () => {
   const keys = Object.keys({ ...CLUSTER_WIDE_SETTINGS, ...SERVING }).map(nameInFile);
-  expect(keys.filter((key) => !(key in SAMPLES))).toEqual(["dualStack", "encryptionConfig"]);
+  expect(keys.filter((key) => !(key in SAMPLES))).toEqual(["dualStack", "kubernetes", "encryptionConfig"]);
+});
+
+test("the release of Kubernetes counts only for the start that it is given to", () => {
+  const stored = start({ kubernetes: "1.36" });
+  expect(stored.spec.kubernetes).toBe("1.36");
+  for (const isFromFile of [true, false]) expect(start({}, { stored, isFromFile }).spec.kubernetes).toBeUndefined();
 });
 
 test("--allowed-users keeps the file's other listener settings, and lasts until a file is given again", () => {
