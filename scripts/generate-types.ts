@@ -2,8 +2,8 @@
 //   node scripts/generate-types.ts [--check]
 import { readFileSync, writeFileSync } from "node:fs";
 import { RESOURCES, UNSTORED } from "../src/kube/api/index.ts";
-import type { GroupVersionKind } from "../src/kube/meta/index.ts";
-import { type FieldSchema, kindSchema, type ObjectSchema, type ScalarType, type Schema } from "../src/kube/schema/index.ts";
+import { type GroupVersionKind, SERVED_RELEASES } from "../src/kube/meta/index.ts";
+import { type FieldSchema, kindInRelease, kindSchema, type ObjectSchema, type ScalarType, type Schema } from "../src/kube/schema/index.ts";
 import { alwaysDefaulted } from "./defaulted-fields.ts";
 
 const OUT = "src/kube/api/gen";
@@ -83,7 +83,8 @@ function fieldText(field: FieldSchema, isDefaulted: boolean): string {
   return `  readonly ${name}${isThere ? "" : "?"}: ${typeOf(field.schema, field)}${isNull ? " | null" : ""};`;
 }
 
-const defaulted = alwaysDefaulted(roots);
+// A client may talk to either served release, so a field is required only if both fill it in.
+const defaulted = alwaysDefaulted(SERVED_RELEASES.flatMap((release) => roots.map((kind) => kindInRelease(kind, release))));
 function typeText(schema: ObjectSchema): string {
   const isKind = kinds.has(schema);
   const fields = [...schema.fields.values()].filter((f) => !isKind || !["apiVersion", "kind", "metadata"].includes(f.name));

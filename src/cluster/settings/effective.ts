@@ -2,9 +2,10 @@ import { isDeepStrictEqual } from "node:util";
 import { formatExactDuration } from "../../lib/base/words/index.ts";
 import type { TlsSettings, TlsSide } from "../../lib/host/index.ts";
 import type { Keys as KeyDefinitions } from "./key.ts";
-import { DEFAULT_STORE, MASTER_KEY_DEFINITIONS, SPEC_KEY_DEFINITIONS } from "./keys.ts";
+import { MASTER_KEY_DEFINITIONS, SPEC_KEY_DEFINITIONS } from "./keys.ts";
 import type { ClusterSpec, MasterSpec } from "./spec.ts";
 import { deriveRoles } from "./spec.ts";
+import { DEFAULT_STORE } from "./store-keys.ts";
 import { duration } from "./values.ts";
 
 // This module lists a cluster's effective configuration, including defaults, under the key names of the configuration

@@ -34,13 +34,10 @@ export { flagName } from "./flag-forms.ts";
 export { type FlagKind, InvalidValue, type Keys, type Settings } from "./key.ts";
 export {
   CLUSTER_WIDE_SETTINGS,
-  DEFAULT_STORE,
   listReferencedFiles,
   MASTERS_MAX,
   nameInFile,
   SERVING,
-  STORE,
-  type StoreSettings,
   TLS,
   TLS_CLIENT,
   TLS_PEER,
@@ -81,6 +78,7 @@ export {
   type ServiceCommand,
   type ServingSettings,
 } from "./spec.ts";
+export { DEFAULT_STORE, STORE, type StoreSettings } from "./store-keys.ts";
 export { forMaster } from "./tls.ts";
 export { tlsFiles } from "./tls-files.ts";
 export { listCertificateWarnings, throwIfTlsRestrictionsDiffer } from "./tls-restrictions.ts";

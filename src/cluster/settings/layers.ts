@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { omitUndefined } from "../../lib/base/index.ts";
 import { LOOPS } from "./components.ts";
-import { DEFAULT_STORE } from "./keys.ts";
 import type { ClusterSpec, GrpcAdapter, MasterSpec, ServingSettings } from "./spec.ts";
 import { deriveRoles } from "./spec.ts";
+import { DEFAULT_STORE } from "./store-keys.ts";
 
 // A cluster's settings are merged from several sources. In order of precedence, they are the flags, the configuration file, the
 // settings that were stored when the cluster last started, and the defaults. The settings from one source form a layer. This

@@ -5,18 +5,16 @@ import { ConfigError } from "./error.ts";
 import { type Keys, key, type Part, section, type Values } from "./key.ts";
 import {
   CLUSTER_WIDE_SETTINGS,
-  DEFAULT_STORE,
   FILE,
   type MASTER_KEY_DEFINITIONS,
   MASTERS_MAX,
   nameInFile,
   SERVING,
   SPEC_KEY_DEFINITIONS,
-  type STORE,
-  type StoreSettings,
 } from "./keys.ts";
 import { readSection } from "./read.ts";
 import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.ts";
+import { DEFAULT_STORE, type STORE, type StoreSettings } from "./store-keys.ts";
 import { forMaster, tlsSettings } from "./tls.ts";
 import { withScheme } from "./values.ts";
 

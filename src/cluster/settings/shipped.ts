@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { FileNotText, readText } from "../../lib/host/text/index.ts";
 import { ConfigError } from "./error.ts";
-import { DEFAULT_STORE } from "./keys.ts";
 import type { FileSettings } from "./parse.ts";
 import type { ClusterSpec, MasterSpec } from "./spec.ts";
+import { DEFAULT_STORE } from "./store-keys.ts";
 
 export const SHIPPED = { 1: "one-master.yaml", 3: "three-masters.yaml", 5: "five-masters.yaml" } as const;
 export type MastersCount = keyof typeof SHIPPED;

@@ -2,7 +2,8 @@ import { isSecure, isUnix, type TlsSettings } from "../../lib/host/index.ts";
 import type { ClusterKind } from "./advice.ts";
 import { COMPONENTS, type Loop, type Role } from "./components.ts";
 import type { Settings } from "./key.ts";
-import type { CLUSTER_WIDE_SETTINGS, SERVING, StoreSettings } from "./keys.ts";
+import type { CLUSTER_WIDE_SETTINGS, SERVING } from "./keys.ts";
+import type { StoreSettings } from "./store-keys.ts";
 
 /** One master, ready to run: what the configuration file, flags and environment came to. Plain JSON: it is handed to the process. */
 export interface MasterSpec {

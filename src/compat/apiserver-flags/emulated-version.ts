@@ -13,7 +13,7 @@ function readVersion(flags: Flags, name: VersionFlag): string | undefined {
   return entries[0]?.replace(/^kube=/, "");
 }
 
-/** Returns the release that --emulated-version asks for, or undefined without that flag. */
+/** Returns the release that --emulated-version selects, or undefined without that flag. */
 export function readEmulatedVersion(flags: Flags): KubernetesRelease | undefined {
   const emulated = readVersion(flags, "emulated-version");
   const release = findRelease(emulated ?? LATEST_RELEASE.name);

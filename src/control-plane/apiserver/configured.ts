@@ -20,7 +20,7 @@ interface ConfiguredParts {
 }
 const both = (resource: string): readonly string[] => [`mutating${resource}`, `validating${resource}`];
 
-/** What a cluster's own objects and static manifests add to admission, in Kubernetes' order. */
+/** Builds the admission plugins that are configured by API objects or static manifests, in Kubernetes' order. */
 export function configuredAdmission({ versionOf, admission, ...others }: ConfiguredParts): {
   readonly plugins: readonly AdmissionPlugin[];
   readonly families: () => readonly Family[];

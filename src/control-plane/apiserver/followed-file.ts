@@ -11,7 +11,7 @@ const AGAIN_MS = 60_000;
 interface FollowedFileParts {
   /** As metrics and the log name it. */
   readonly kind: "authentication" | "authorization" | "encryption" | "manifest_admission";
-  /** These tell the metrics of several files of one kind apart. */
+  /** These labels distinguish the metrics of several files of one kind. */
   readonly labels?: Labels;
   /** For the log. */
   readonly path: string;

@@ -41,6 +41,7 @@ const LATER: Readonly<Record<string, readonly string[]>> = {
     "spec.affinity",
     "spec.topologySpreadConstraints",
     "spec.*.*.volumeMounts",
+    "spec.volumes.*.projected.sources.*.clusterTrustBundle.user",
     "metadata.annotations",
   ],
   Service: [
@@ -54,6 +55,7 @@ const LATER: Readonly<Record<string, readonly string[]>> = {
   ],
   Node: ["spec.taints", "spec.configSource", "spec.podCIDRs"],
   Job: ["spec.selector", "metadata.labels", "spec.template.metadata.labels"],
+  ClusterTrustBundle: ["spec.trustBundle"],
   Secret: ["stringData", "data"],
   DaemonSet: ["metadata.annotations"],
   CertificateSigningRequest: ["spec"],

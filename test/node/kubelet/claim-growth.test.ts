@@ -75,7 +75,7 @@ async function bind(name: string, volumeMode: "Block" | "Filesystem", node = "n1
 async function expectGrown(name: string, storage: string, of = client): Promise<void> {
   await until(`${name} has ${storage}`, async () => (await claims(of).get(name)).status?.capacity?.["storage"] === storage);
   const { spec, status } = await claims(of).get(name);
-  expect(status?.conditions).toBeUndefined();
+  expect((status?.conditions ?? []).filter(({ type }) => type !== "Unused")).toEqual([]);
   expect(status?.allocatedResourceStatuses).toBeUndefined();
   expect(status?.allocatedResources).toEqual({ storage });
   expect((await volumes(of).get(spec.volumeName ?? "")).spec.capacity).toEqual({ storage });

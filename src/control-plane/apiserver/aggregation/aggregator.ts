@@ -41,7 +41,7 @@ export interface AggregatorParts {
   readonly client: HttpClient;
   readonly tls: FrontProxyTls | undefined;
   /** The local group and the stand-in serve metrics.k8s.io in these versions. */
-  readonly metricsVersions: readonly string[];
+  readonly metricsVersions: () => readonly string[];
   /** Unlike `reader`, this never reads from the store, so routes are known without a quorum too. */
   cachedService(at: { readonly namespace: string; readonly name: string }): Promise<KubeObject | undefined>;
   /** Calls for every change of APIServices, services and their endpoint slices; `at`: "namespace/name". */
@@ -149,7 +149,7 @@ export class Aggregator {
     if (this.#known.size === 0 && this.#local === undefined) return undefined;
     const segments = pathSegments(info.path);
     const local = segments[0] === "apis" && segments[1] === this.#local?.group ? this.#servedLocally() : undefined;
-    if (local !== undefined && this.#x.metricsVersions.includes(segments[2] ?? "")) {
+    if (local !== undefined && this.#x.metricsVersions().includes(segments[2] ?? "")) {
       const url = authorizedPath(request.url, info);
       return url === undefined ? Promise.resolve(NO_PAGE) : serveLocalGroup(local, request, url);
     }
@@ -202,7 +202,7 @@ export class Aggregator {
     const groups = new Map<string, { priority: number; readonly versions: RemoteGroup["versions"][number][] }>();
     const local = this.#servedLocally();
     if (local !== undefined) {
-      const { name, priority, versions } = toDiscoveryGroup(local, this.#x.metricsVersions);
+      const { name, priority, versions } = toDiscoveryGroup(local, this.#x.metricsVersions());
       groups.set(name, { priority, versions: [...versions] });
     }
     const shown = [...this.#known.values()].filter(
@@ -262,7 +262,7 @@ export class Aggregator {
       if (remote !== undefined) next.set(remote.name, { remote, object, ...this.#learned(remote.name) });
     }
     const service = await this.#x.cachedService(STAND_IN);
-    this.#standIns = this.#x.metricsVersions.flatMap((version) => standInOf(service, version) ?? []);
+    this.#standIns = this.#x.metricsVersions().flatMap((version) => standInOf(service, version) ?? []);
     for (const other of hasApiService(next, METRICS_GROUP) ? [] : this.#standIns) {
       const before = this.#known.get(other.name);
       const isAvailable = before?.object === undefined && before?.remote.isAvailable === true;

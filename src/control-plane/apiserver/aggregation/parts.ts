@@ -2,7 +2,7 @@ import { formatTime, internalError } from "../../../kube/meta/index.ts";
 import type { Clock, Log } from "../../../lib/host/index.ts";
 import type { HttpClient } from "../../../lib/http/index.ts";
 import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
-import { type ObjectReader, type ResourceRow, type ResourceTable, releaseOfRow } from "../resources/index.ts";
+import type { ObjectReader, ResourceTable } from "../resources/index.ts";
 import type { Cacher } from "../storage/index.ts";
 import type { AggregatorParts } from "./aggregator.ts";
 import type { FrontProxyTls } from "./outgoing.ts";
@@ -36,7 +36,8 @@ export function aggregatorParts({ clock, log, client, tls, reader, table, cacher
     log,
     client,
     tls,
-    metricsVersions: listMetricsVersions(releaseOfRow(table.row("", "services") as ResourceRow)),
+    // The release is read from the store after the start, and may rise later.
+    metricsVersions: () => listMetricsVersions(table.release),
     cachedService: async ({ namespace, name }) => {
       const key = `${table.row("", "services")?.stored?.prefix}${namespace}/${name}`;
       return cacher.get(key) && reader.get("", "services", namespace, name);

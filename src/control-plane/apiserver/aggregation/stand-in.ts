@@ -8,7 +8,7 @@ import type { Remote } from "./availability.ts";
 export const STAND_IN = { namespace: "kube-system", name: "hollow-metrics" } as const;
 export const METRICS_GROUP = "metrics.k8s.io";
 const METRICS_V1_MINOR = 37;
-/** The preferred version is first. A cluster that serves 1.36 may have a master that knows only v1beta1 and would answer 404 for v1. */
+/** The preferred version is first. A cluster that serves 1.36 may have a master that knows only v1beta1 and would respond to v1 with 404. */
 export const listMetricsVersions = ({ minor }: KubernetesRelease): readonly string[] =>
   minor >= METRICS_V1_MINOR ? ["v1", "v1beta1"] : ["v1beta1"];
 const AUTHORITY = "trimast.dev/authority";

@@ -13,7 +13,7 @@ import { utf8, utf8Text } from "../../../lib/base/index.ts";
 import { type Cacher, formatOf, type ObjectStore, resourceOf } from "../storage/index.ts";
 
 export interface ReleaseChoice {
-  /** The user asks for this release. By default a cluster keeps its release, and a new one gets the newest that it can serve. */
+  /** The release that the user has selected. By default a cluster keeps its release, and a new one gets the newest that it can serve. */
   readonly release?: KubernetesRelease | undefined;
   /** Resolves with the newest release that all masters support. The default is the latest one. */
   readonly newestRelease?: (() => Promise<KubernetesRelease>) | undefined;
@@ -59,8 +59,13 @@ export class ServedRelease {
   /** Call this when the cache is filled, and before any object is created. It can be repeated if the store fails. */
   async load(): Promise<void> {
     this.#raise(await this.#agree());
+    let lastSeen: Uint8Array | undefined;
     const follow = (): void => {
       const stored = this.#cacher.get(RELEASE_RECORD_KEY);
+      // Without the record, the next start would take the objects for those of 0.10.0 and lower the release. If this write fails, that of
+      // another API server may succeed.
+      if (stored === undefined && lastSeen !== undefined) this.#store.update(RELEASE_RECORD_KEY, 0, lastSeen).catch(() => {});
+      lastSeen = stored?.value ?? lastSeen;
       const record = stored && parseReleaseRecord(utf8Text(stored.value));
       if (record !== undefined) this.#raise(releaseOfMinor(record.minor));
     };

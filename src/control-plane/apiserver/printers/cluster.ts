@@ -69,7 +69,7 @@ const healthy = (o: KubeObject): JsonObject | undefined => ofType(o["conditions"
 const DEFAULT_CLASS = ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
 const isDefaultClass = (o: KubeObject): boolean => DEFAULT_CLASS.some((key) => o.metadata.annotations?.[key] === "true");
 
-/** Of several default classes, admission uses the newest, and among those the first by name. */
+/** If several classes are marked as the default, admission uses the newest, and breaks a tie by name. */
 function findDefaultClass(classes: readonly KubeObject[]): string | undefined {
   const createdMs = (o: KubeObject): number => Date.parse(o.metadata.creationTimestamp ?? "");
   const [newest] = classes.filter(isDefaultClass).sort((a, b) => createdMs(b) - createdMs(a) || (nameOf(a) < nameOf(b) ? -1 : 1));

@@ -7,7 +7,7 @@ import type { Registry } from "./registry.ts";
 import type { Target, Writer } from "./types.ts";
 import { withWriteTally } from "./write-tally.ts";
 
-/** A conversion webhook is not asked, because its outage would prove nothing about the stored bytes. */
+/** A conversion webhook is not called, because its outage would prove nothing about the stored bytes. */
 function isDecodable(target: Target, found: Stored): boolean {
   if (formatOf(found.value) === "encrypted") return false;
   try {

@@ -8,7 +8,7 @@ export const MIGRATOR = "storage-version-migrator-controller";
 
 type PageResult =
   | { readonly kind: "more" | "done" }
-  /** The same page is tried again. */
+  /** The error may pass, so the next call retries the same page. */
   | { readonly kind: "transient"; readonly error: Error }
   /** The API refuses to write an object, so the migration cannot succeed. */
   | { readonly kind: "refused"; readonly error: Error };

@@ -829,7 +829,7 @@ export interface CSIDriverSpec {
   readonly seLinuxMount: boolean;
   readonly nodeAllocatableUpdatePeriodSeconds?: number;
   readonly serviceAccountTokenInSecrets?: boolean;
-  readonly preventPodSchedulingIfMissing: boolean;
+  readonly preventPodSchedulingIfMissing?: boolean;
 }
 export interface CSINodeSpec {
   readonly drivers: readonly CSINodeDriver[];
@@ -2412,7 +2412,7 @@ export interface RollingUpdateDeployment {
 }
 export interface RollingUpdateStatefulSetStrategy {
   readonly partition: number;
-  readonly maxUnavailable: number | string;
+  readonly maxUnavailable?: number | string;
 }
 export interface ObjectMetricSource {
   readonly describedObject: CrossVersionObjectReference;

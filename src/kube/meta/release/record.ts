@@ -9,7 +9,7 @@ export const UNRECORDED_MINOR = 36;
 
 export interface ReleaseRecord {
   readonly minor: number;
-  /** A user asked for this minor release, so `finish-upgrade` keeps it. */
+  /** A user selected this minor release, so `finish-upgrade` keeps it. */
   readonly isChosen: boolean;
 }
 
@@ -37,7 +37,7 @@ export interface ReleaseFacts {
   readonly record: ReleaseRecord | undefined;
   /** The store has objects that Trimast may have written. Objects that Kubernetes wrote do not count, because they may be of any release. */
   readonly hasOwnObjects: boolean;
-  /** The user asks for this release. */
+  /** The release that the user has selected, if any. */
   readonly chosen: KubernetesRelease | undefined;
   /** Not all masters are known to support a later release than this one. */
   readonly newest: KubernetesRelease;

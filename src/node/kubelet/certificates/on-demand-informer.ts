@@ -10,7 +10,7 @@ export interface Subscription<T extends ApiObject> {
   cancel(): void;
 }
 
-/** Runs an informer only while it has subscribers. A node without such pods thus never asks for a kind that its cluster may not serve. */
+/** Runs an informer only while it has subscribers. A node without such pods thus never requests a kind that its cluster may not serve. */
 export class OnDemandInformer<T extends ApiObject> {
   readonly #options: ConstructorParameters<typeof Informer<T>>[0];
   #informer: Informer<T> | undefined;

@@ -64,7 +64,7 @@ export class PodCertificate {
     if (this.#request.kind === "pending" && this.#request.name === name) this.#request = { kind: "none" };
   }
 
-  /** Takes the signer's answer, and sends a request if one is due. Returns whether it sent one. */
+  /** Applies the signer's response, and sends a request if one is due. Returns whether it sent one. */
   async sync(pod: Pod, requests: Requests): Promise<boolean> {
     this.#takeAnswer(pod, requests);
     this.#reportStaleness();

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { RESOURCES } from "../../../../src/kube/api/index.ts";
 import { LATEST_RELEASE, PREVIOUS_RELEASE, RELEASE_RECORD_KEY } from "../../../../src/kube/meta/index.ts";
 import { utf8 } from "../../../../src/lib/base/index.ts";
-import { putRequest } from "../../../../src/store/etcd/api/index.ts";
+import { putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.ts";
 import { startCluster } from "../../../../src/testing/cluster/index.ts";
 import { openSecureApi } from "../../../kit/secure-api.ts";
 import { until } from "../../../kit/until.ts";
@@ -74,6 +74,14 @@ test("a server refuses to lower the release, to pass the cap, and to guess", asy
   await capped.etcd.put({}, putRequest({ key: utf8(RELEASE_RECORD_KEY), value: utf8("?") }));
   await expect((await open({ etcd: capped.etcd }, { waits: false })).api.ready).rejects.toThrow("is damaged");
   expect(await describeApi((await open({ etcd: capped.etcd, release: LATEST_RELEASE })).admin)).toEqual(LATEST);
+});
+
+test("a running server stores a deleted record again, so the next start keeps the release", async () => {
+  const { etcd } = await open();
+  const key = utf8(RELEASE_RECORD_KEY);
+  await etcd.deleteRange({}, { kind: "deleteRange", key, rangeEnd: new Uint8Array(), prevKv: false });
+  await until("the record is back", async () => (await etcd.range({}, rangeRequest({ key }))).kvs.length === 1);
+  expect(await describeApi((await open({ etcd })).admin)).toEqual(LATEST);
 });
 
 test("without a record, a cluster of Kubernetes is served as the latest release, unless Trimast has served it before", async () => {

@@ -68,7 +68,7 @@ function checkObject(walk: Walk, plan: Plan, holderPath: string, holder: Json | 
   }
 }
 
-/** One field can be invalid for several reasons. Kubernetes tells them apart by an error's origin, and here its text shows that. */
+/** A field can be invalid for several reasons. Kubernetes distinguishes them by an error's origin; Trimast uses the error's text. */
 function originOf({ type, detail }: FieldError): string {
   if (type !== "Invalid") return type;
   if (detail === IMMUTABLE || detail === NOT_MODIFIABLE) return "change";

@@ -23,7 +23,7 @@ import { annotationsOf, optionsFor, specOf } from "./pod.ts";
 
 const SYSTEM_CONDITIONS = ["PodScheduled", "Ready", "Initialized"];
 const WHOLE = "must be a non-negative integer";
-/** An image or a runtime may choose any of Linux's 32-bit user IDs, although a pod can ask for only 31 bits. */
+/** An image or a runtime may choose any of Linux's 32-bit user IDs, although a pod's spec allows only 31 bits. */
 const REPORTED_UID_MAX = 2 ** 32 - 1;
 const statusOf = (pod: KubeObject): JsonObject => child(pod, "status") ?? {};
 

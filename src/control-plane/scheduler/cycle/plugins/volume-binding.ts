@@ -198,7 +198,7 @@ function startScore(pod: PodInfo, cluster: Cluster, shape: ScoreShape): ScoreSta
   };
 }
 
-/** By default, the node with the most storage to spare wins. */
+/** By default, the node with the most free storage gets the highest score. */
 const MOST_FREE: ScoreShape = [
   { utilization: 0, score: 10 },
   { utilization: 100, score: 0 },
