@@ -49,6 +49,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "lib/pki": { may: ["lib/base", "lib/pki/codec"], node: true },
   "lib/pki/codec": { may: ["lib/base"], pure: true },
   "store/raft": { may: ["lib/base"], pure: true },
+  "store/raft/story": { may: ["lib/base", "store/raft"], pure: true },
   "store/disposal": { may: ["lib/base", "lib/host"] },
   // node: a native checksum.
   "store/wal": { may: ["lib/base", "lib/host", "store/disposal"], node: true },
@@ -86,6 +87,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "store/etcd/database": { may: ["lib/base", "store/bbolt", "store/mvcc", "lib/wire", "store/etcd/api", "store/etcd/auth"], pure: true },
   "store/etcd/member": {
     may: [
+      "store/raft/story",
       "lib/base",
       "lib/host",
       "store/disposal",
@@ -115,7 +117,16 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Calls as methods of EtcdApi, whatever carries them.
   "store/etcd/rpc/stub": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/codec"] },
   "store/etcd/rpc/client": {
-    may: ["lib/host/trust", "lib/base", "lib/host", "lib/host/proxy", "lib/wire", "store/etcd/api", "store/etcd/rpc/stub"],
+    may: [
+      "store/raft/story",
+      "lib/host/trust",
+      "lib/base",
+      "lib/host",
+      "lib/host/proxy",
+      "lib/wire",
+      "store/etcd/api",
+      "store/etcd/rpc/stub",
+    ],
     node: true,
   },
   "store/etcd/thread": { may: ["lib/base", "lib/wire", "store/etcd/api", "store/etcd/rpc", "store/etcd/rpc/stub"] },
@@ -282,7 +293,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: ["faults/calls", "faults/conduct", "faults/table", "faults/injector", "faults/experience", "faults/resumption", "lib/base/words"],
     pure: true,
   },
-  "faults/chaos": { may: ["faults/findings", "faults/table", "lib/base", "store/etcd/api"] },
+  "faults/chaos": { may: ["kube/meta", "faults/findings", "faults/table", "lib/base", "store/etcd/api"] },
   "faults/verdict": { may: ["faults/chaos", "faults/findings"], pure: true },
   "faults/conduct": { may: ["faults/table"], pure: true },
   "faults/resumption": { may: ["faults/conduct", "faults/table", "kube/meta", "lib/base"], pure: true },
@@ -774,6 +785,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "node/kubelet": {
     may: [
+      "faults/table",
       "node/kubelet/logins",
       "lib/host/folders",
       "lib/pki",
@@ -804,6 +816,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "cluster/settings": {
     may: [
+      "kube/meta",
       "kube/meta/release",
       "lib/base/yaml",
       "lib/base",
@@ -882,6 +895,9 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "master/dashboard": {
     may: [
+      "faults/table",
+      "kube/meta",
+      "store/raft/story",
       "kube/secrets",
       "master/routes",
       "lib/base",
@@ -914,6 +930,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // What the masters of a cluster do now, and starting and ending them.
   "cluster/members": {
     may: [
+      "faults/table",
+      "lib/host",
+      "kube/meta",
+      "store/raft/story",
       "lib/base/words",
       "cluster/membership",
       "cluster/lock",
@@ -1082,6 +1102,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "master/process": {
     may: [
+      "store/etcd/codec",
       "kube/meta/release",
       "cluster/membership",
       "lib/host/lookup",
@@ -1161,6 +1182,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "testing/cluster": {
     may: [
+      "store/raft/story",
       "store/etcd/checked",
       "kube/client/public",
       "master/memory",
@@ -1194,6 +1216,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Plays faults against a program.
   "testing/chaos": {
     may: [
+      "store/raft/story",
       "faults/calls",
       "faults/experience",
       "testing/relay",
@@ -1251,6 +1274,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   cli: {
     may: [
+      "store/raft/story",
       "kube/meta/release",
       "kube/secrets",
       "faults/calls",
@@ -1345,6 +1369,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "cluster/control": { may: ["cluster/limits", "cluster/settings", "faults/table", "store/etcd/decision"], node: true },
   "cluster/directory": {
     may: [
+      "kube/meta",
       "cluster/control",
       "cluster/limits",
       "cluster/settings",
@@ -1515,6 +1540,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "operations/base": { may: ["cluster/settings"] },
   "operations/observe": {
     may: [
+      "store/raft/story",
       "cluster/lock",
       "cluster/control",
       "cluster/directory",
@@ -1530,6 +1556,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/observe/remote": {
     may: [
+      "store/raft/story",
       "cluster/control",
       "cluster/directory",
       "cluster/members",
@@ -1676,6 +1703,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/restore": {
     may: [
+      "cluster/members",
       "lib/host/folders",
       "cluster/lock",
       "cluster/directory",
@@ -1877,6 +1905,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/remove": {
     may: [
+      "cluster/control",
       "cluster/membership",
       "cluster/control",
       "cluster/directory",

@@ -26,3 +26,7 @@ export const TRY_NODES_MAX = 100;
 export const TRY_PROGRESS_MS = 15_000;
 /** `kv watch --resync` pauses this long before it repeats a read that failed. */
 export const KV_RESYNC_RETRY_MS = 500;
+/** `trimast raft --follow` queries the masters this often. */
+export const RAFT_POLL_MS = 500;
+/** `trimast raft` prints this many lines of the story, which are about four elections. */
+export const STORY_LINES_MAX = 20;

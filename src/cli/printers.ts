@@ -38,6 +38,7 @@ export function statusJson(view: StatusView) {
       role: m.status?.role ?? null,
       term: m.status?.term ?? null,
       raftIndex: m.status?.raftIndex ?? null,
+      commitIndex: m.status?.commitIndex ?? null,
       appliedIndex: m.status?.appliedIndex ?? null,
       clientUrl: m.clientUrl,
       peerUrl: m.peerUrl,
@@ -102,7 +103,10 @@ const summaryLines = (style: Style, view: ClusterView): readonly string[] =>
   [quorumLines, frontLines, backupLines, upgradeLines].flatMap((lines) => lines(style, view));
 
 export function statusText(style: Style, view: StatusView): string {
-  const rows = [["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "CLIENT", "PID"], ...view.members.map((m) => narrow(style, m))];
+  const rows = [
+    ["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "COMMIT", "APPLIED", "CLIENT", "PID"],
+    ...view.members.map((m) => narrow(style, m)),
+  ];
   return [table(rows), "", ...nodeLines(style, view), ...summaryLines(style, view)].join("\n");
 }
 function nodeLines(style: Style, { nodes = [], clusterNodes }: StatusView): readonly string[] {
@@ -120,13 +124,13 @@ function nodeLines(style: Style, { nodes = [], clusterNodes }: StatusView): read
 }
 
 export function statusWide(style: Style, view: StatusView): string {
-  const logHead = ["LOG TERM", "INDEX", "APPLIED"];
+  const logHead = ["LOG TERM", "INDEX", "COMMIT", "APPLIED"];
   const head = ["MEMBER", "STATE", "ROLE", "TERM", ...logHead, "LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER", "RELEASE"];
   const rows = view.members.map((m) => {
-    const [name = "", state = "", role = "", term = "", index = "", applied = "", client = ""] = narrow(style, m);
+    const [name = "", state = "", role = "", term = "", index = "", commit = "", applied = "", client = ""] = narrow(style, m);
     const lag = String(replicationLag(m, view) ?? "-");
     const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status?.upMs ? formatAge(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
-    const log = [String(m.status?.lastTerm ?? "-"), index, applied];
+    const log = [String(m.status?.lastTerm ?? "-"), index, commit, applied];
     return [name, state, role, term, ...log, ...extra, client, stripHttpScheme(m.peerUrl), m.status?.version ?? "-"];
   });
   const day = view.certificatesExpire?.split("T")[0];
@@ -154,6 +158,7 @@ function narrow(style: Style, m: MemberView): string[] {
     s?.role ?? "-",
     text(s?.term),
     text(s?.raftIndex),
+    text(s?.commitIndex),
     text(s?.appliedIndex),
     stripHttpScheme(m.clientUrl),
     text(m.process?.pid),

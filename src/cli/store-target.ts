@@ -83,16 +83,18 @@ export function readStoreCredentials(flags: StoreFlags): Credentials | undefined
 
 interface Call {
   readonly api: RemoteEtcd;
+  readonly options: RemoteOptions;
   readonly context: { readonly deadlineMonotonicMs: number };
 }
 
 export async function withStore(flags: StoreFlags, run: (call: Call) => Promise<ExitCode>): Promise<ExitCode> {
   const endpoints = resolveStoreEndpoints(flags);
   const remotes = createClientOptionsFactory(flags);
-  const api = new RemoteEtcd(remotes(endpoints));
+  const options = remotes(endpoints);
+  const api = new RemoteEtcd(options);
   const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
   try {
-    return await run({ api, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
+    return await run({ api, options, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
   } catch (error) {
     const failure = toStoreOperationError(error, endpoints, timeoutMs);
     const isLate = failure instanceof OperationError && failure.reason === "unavailable";

@@ -68,6 +68,7 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300, m
   const stage: Stage = {
     observer,
     tell: (event) => observer.addEvent(event),
+    nodes: { disturb: async () => {}, restore: async () => {}, areNotReady: async () => false },
     masterCount: more.masterCount ?? 3,
     nowMs: () => nowMs,
     isOver: () => nowMs >= exitSecond * 1_000,

@@ -65,7 +65,7 @@ async function reportOf({ judges }: ReturnType<typeof newTally>, faults: readonl
       faults,
       coverage: {},
       masters: [],
-      leaders: [],
+      raft: { leaders: [], story: [] },
       masterProblems: [],
       ...{ application: undefined, ...more },
     },

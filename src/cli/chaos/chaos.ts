@@ -1,3 +1,4 @@
+import { findHollowNodes } from "../../cluster/members/index.ts";
 import type { ClusterSpec } from "../../cluster/settings/index.ts";
 import { decide, type Outcome, type Policy } from "../../faults/verdict/index.ts";
 import { collectEvidence, mergeEvidence, mergeReports } from "../../testing/chaos/index.ts";
@@ -95,7 +96,9 @@ export class ChaosRun {
     saveReportFile("--report", flags.report, () => `<!doctype html><title>${UNFINISHED}</title>${UNFINISHED}\n`);
   }
 
-  checkCluster({ masters }: ClusterSpec): void {
+  checkCluster(spec: ClusterSpec): void {
+    const { masters } = spec;
+    findHollowNodes({ spec }, this.#faults.nodeVictims);
     if (masters.length < MASTERS_MIN)
       throw new CliError("TE0002", `--chaos needs at least ${MASTERS_MIN} masters, because it disrupts only a minority of them`, {
         fix: "--masters 3",

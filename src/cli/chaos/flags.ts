@@ -10,7 +10,8 @@ import {
   VICTIM_ROLES,
   VICTIM_SEPARATOR,
 } from "../../faults/chaos/index.ts";
-import { isServiceVerb, SERVICE_VERBS } from "../../faults/table/index.ts";
+import { isNodeVerb, isServiceVerb, NODE_VERBS, SERVICE_VERBS } from "../../faults/table/index.ts";
+import { isNodeVictim } from "../../kube/meta/index.ts";
 import { type ApplicationOptions, PATIENCE_MS } from "../../testing/chaos/index.ts";
 import { CliError } from "../errors.ts";
 import { addNpxIfNeeded, shellQuote } from "../hints.ts";
@@ -72,6 +73,8 @@ export interface ChosenFaults {
   readonly singleNames: readonly string[];
   /** This has the text after "@" of each fault that names its victims. */
   readonly victims: ReadonlyMap<string, string>;
+  /** These are the hollow nodes and zones that faults name. */
+  readonly nodeVictims: readonly string[];
 }
 
 function checkServiceFault(item: string, verb: string, serviceNames: readonly string[]): void {
@@ -87,11 +90,19 @@ function checkServiceFault(item: string, verb: string, serviceNames: readonly st
 export function parseFaults(list: string, serviceNames: readonly string[] = []): ChosenFaults {
   const victims = new Map<string, string>();
   const singleNames: string[] = [];
-  if (list.trim() === "none") return { names: [], singleNames, victims };
+  const nodeVictims: string[] = [];
+  if (list.trim() === "none") return { names: [], singleNames, victims, nodeVictims };
   const names = list.split(",").flatMap((item) => {
     const [name = "", ...aims] = item.trim().split("@");
     if ([HOLDER, ...serviceNames].includes(aims.join("@"))) {
       checkServiceFault(item.trim(), name, serviceNames);
+      singleNames.push(item.trim());
+      return item.trim();
+    }
+    if (isNodeVictim(aims.join("@"))) {
+      if (!isNodeVerb(name))
+        throw new CliError("TE0002", `--faults: ${item} is no fault of a node`, { fix: `use any of ${NODE_VERBS.join(",")} before the @` });
+      nodeVictims.push(aims.join("@"));
       singleNames.push(item.trim());
       return item.trim();
     }
@@ -108,7 +119,7 @@ export function parseFaults(list: string, serviceNames: readonly string[] = []):
     if (expanded.length === 1) singleNames.push(...expanded);
     return expanded;
   });
-  return { names, singleNames, victims };
+  return { names, singleNames, victims, nodeVictims };
 }
 
 /** The names of the masters are known only when the cluster runs. */

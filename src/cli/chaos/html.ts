@@ -5,7 +5,7 @@ import { formatService } from "../../faults/findings/index.ts";
 import { type JudgedFinding, type JudgedGap, QUESTIONS } from "../../faults/verdict/index.ts";
 import { shellQuote } from "../hints.ts";
 import type { ChaosResult } from "./result.ts";
-import { drawTimeline } from "./timeline.ts";
+import { drawTimeline, type Period } from "./timeline.ts";
 import {
   CELL_WORDS,
   FAULT_COLUMNS,
@@ -146,6 +146,18 @@ const drawTimelines = (result: ChaosResult) =>
     drawTimeline(narrowTo(job, result), { fromMs: job.startMs, toMs: job.endMs }),
   ]);
 
+function listRaftEvents({ raft, startMs }: ChaosResult["report"], { fromMs, toMs }: Period): readonly Markup[] {
+  const lines = raft.story.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+  return lines.length === 0
+    ? []
+    : [
+        element(
+          "ul",
+          lines.map(({ atMs, text }) => element("li", `${((atMs - startMs) / 1_000).toFixed(2)} s: ${text}`)),
+        ),
+      ];
+}
+
 function listDetails(result: ChaosResult): readonly Markup[] {
   const { faults, relay, startMs, endMs } = result.report;
   const hasFinding = (index: number): boolean => result.verdict.findings.some((finding) => finding.faults.includes(index));
@@ -157,7 +169,14 @@ function listDetails(result: ChaosResult): readonly Markup[] {
     const period = { fromMs: Math.max(startMs, fault.startMs - DETAIL_MARGIN_MS), toMs: Math.min(endMs, lastMs + DETAIL_MARGIN_MS) };
     const title = element("summary", [`${i + 1}.`, toFlagName(fault.name), formatVictims(fault)].join(" "));
     const job = result.jobs.find((each) => each.faults.includes(fault)) ?? result.report;
-    return h("details", {}, title, drawTimeline(narrowTo(job, result), period), element("pre", result.replayCommand(i)));
+    return h(
+      "details",
+      {},
+      title,
+      drawTimeline(narrowTo(job, result), period),
+      ...listRaftEvents(job, period),
+      element("pre", result.replayCommand(i)),
+    );
   });
 }
 

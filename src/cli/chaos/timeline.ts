@@ -111,11 +111,13 @@ function drawLane({ report }: ChaosResult, party: Party, scale: Scale, top: numb
 
 function drawRoles({ report }: ChaosResult, master: string, scale: Scale, top: number): Shape[] {
   const place = { y: top + 5, height: ROLE_HEIGHT - 8 };
-  const terms = report.leaders.flatMap(({ leader, atMs }, i) =>
-    leader === master
-      ? { ...place, kind: "leader", startMs: atMs, endMs: report.leaders[i + 1]?.atMs ?? report.endMs, title: `${master} leads` }
-      : [],
-  );
+  const { leaders, story } = report.raft;
+  const terms = leaders
+    .filter((leadership) => leadership.master === master)
+    .map(({ term, startMs, endMs = report.endMs }) => {
+      const title = story.find((line) => line.kind === "won" && line.term === term)?.text ?? `${master} leads`;
+      return { ...place, kind: "leader", startMs, endMs, title };
+    });
   // A rolling restart lists all masters, but takes only one away at a time.
   const harms = report.faults
     .filter(({ name, victims }) => victims.includes(master) && name !== "rolling-restart")

@@ -16,6 +16,7 @@ import type { Out } from "../out.ts";
 import { type StoreFlags, withStore } from "../store-target.ts";
 import { parseTxnFlags, parseTxnInput, parsing, readInput, type TxnFlags, toParsedLine } from "./arguments.ts";
 import { kvJson, opJson, type Pair, prevKvJson } from "./json.ts";
+import { formatTrace, putWithTrace, toPutError } from "./trace.ts";
 import { wholeNumber } from "./values.ts";
 
 export interface KvFlags extends StoreFlags {
@@ -32,6 +33,7 @@ export interface KeyFlags extends KvFlags {
   readonly serializable?: boolean;
   readonly prevKv?: boolean;
   readonly lease?: string;
+  readonly trace?: boolean;
 }
 
 export function printBatched(out: Out, print: (output: Output) => void): ExitCode {
@@ -111,9 +113,18 @@ export async function put(key: string, value: string | undefined, flags: KeyFlag
     const line = toParsedLine(PUT_FLAGS, [key, value], { lease: flags.lease, "prev-kv": flags.prevKv });
     return parsePut(line, "kv", needsValueFromInput(line) ? await readInput() : undefined);
   });
-  return withStore(flags, async ({ api, context }) => {
-    const result = await api.put(context, request);
-    if (flags.output === "json") return printJson(out, { revision: result.header.revision, ...prevKvJson(result.prevKv) });
+  return withStore(flags, async ({ api, options, context }) => {
+    const response = flags.trace
+      ? await putWithTrace(options, context, request)
+      : { result: await api.put(context, request), trace: undefined };
+    const { trace } = response;
+    if (trace !== undefined && flags.output !== "json") out.print(formatTrace(out.style, trace));
+    if ("error" in response) {
+      if (flags.output === "json") printJson(out, { trace });
+      throw toPutError(response.error);
+    }
+    const { result } = response;
+    if (flags.output === "json") return printJson(out, { revision: result.header.revision, ...prevKvJson(result.prevKv), trace });
     return printBatched(out, (output) => printResult(output, result, request, flags));
   });
 }

@@ -21,7 +21,7 @@ export interface RemoveFlags {
 export async function remove(name: string, flags: RemoveFlags, out: Out): Promise<ExitCode> {
   const options = { dataDir: dataDirOf(flags.dataDir, process.env), name, force: flags.force === true };
   const removed = await removeMachine(options, (event) => printEvent(event, out));
-  if (removed === "oldMaster") return EXIT.done;
+  if (removed === "oldMaster" || removed === "hollowNode") return EXIT.done;
   const next = removed === "thisMachine" ? "trimast uninstall" : `trimast uninstall on ${name}, which still has its data and credentials`;
 
   out.print(

@@ -9,7 +9,9 @@ import {
 } from "../../cluster/directory/index.ts";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
 import { addNodeGroup, endProcesses, forgetNodeGroups, nodesPlan, startComponent } from "../../cluster/processes/index.ts";
-import { fixFor } from "../../cluster/settings/index.ts";
+import { fixFor, InvalidValue, parsePairs } from "../../cluster/settings/index.ts";
+import { findNodeSettingsProblem, type NodeSettings } from "../../kube/meta/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
 import { requireClusterFile } from "../../operations/observe/index.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import { addDataDirToHint, shellQuote } from "../hints.ts";
@@ -24,6 +26,13 @@ export interface NodeFlags {
   readonly dataDir?: string;
   readonly kubeconfig?: string;
   readonly first?: string;
+  readonly cpu?: string;
+  readonly memory?: string;
+  readonly pods?: string;
+  readonly resources?: readonly string[];
+  readonly labels?: readonly string[];
+  readonly taints?: readonly string[];
+  readonly zone?: string;
 }
 
 /** More hollow nodes, in a process of their own that goes on until `down`. */
@@ -33,7 +42,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
     throw new CliError("TE0002", `--hollow ${flags.hollow}: a number from 1 to ${CLUSTER_LIMITS.HOLLOW_NODES_MAX}`, {
       fix: "trimast node add --hollow 3",
     });
-  const settings = { count, stages: (flags.stages ?? []).map(stagesIn), ...parseHeartbeatFactor(flags) };
+  const settings = { count, stages: (flags.stages ?? []).map(stagesIn), ...parseHeartbeatFactor(flags), ...parseNodeSettings(flags) };
   if (flags.kubeconfig !== undefined) return carryNodes({ kubeconfig: flags.kubeconfig, first: firstOf(flags), ...settings }, out);
   if (flags.first !== undefined)
     throw new CliError("TE0002", "--first is for nodes of a cluster elsewhere: here they are numbered by themselves", {
@@ -98,6 +107,24 @@ function parseHeartbeatFactor({ hollow, heartbeatFactor: text }: NodeFlags): Pic
   throw new CliError("TE0002", `--heartbeat-factor ${text}: expected a whole number from 1 to ${CLUSTER_LIMITS.HEARTBEAT_FACTOR_MAX}`, {
     fix: `trimast node add --hollow ${hollow} --heartbeat-factor 5`,
   });
+}
+
+function parseNodeSettings({ cpu, memory, pods, zone, resources, labels, taints }: NodeFlags): NodeSettings {
+  const refuse = (setting: string, why: string): CliError =>
+    new CliError("TE0002", `--${setting}: ${why}`, {
+      fix: "trimast node add --hollow 2 --cpu 8 --memory 32Gi --resources nvidia.com/gpu=4 --labels pool=gpu --taints gpu:NoSchedule",
+    });
+  const split = (lists: readonly string[]): readonly string[] => lists.flatMap((list) => list.split(","));
+  const toMapping = (setting: string, lists: readonly string[] | undefined) => {
+    const mapping = lists && parsePairs(split(lists));
+    if (mapping instanceof InvalidValue) throw refuse(setting, mapping.why);
+    return mapping;
+  };
+  const mappings = { resources: toMapping("resources", resources), labels: toMapping("labels", labels) };
+  const settings = omitUndefined({ cpu, memory, pods, zone, ...mappings, taints: taints && split(taints) });
+  const problem = findNodeSettingsProblem(settings);
+  if (problem !== undefined) throw refuse(problem.setting, problem.why);
+  return settings;
 }
 
 function stagesIn(file: string): StagesFile {

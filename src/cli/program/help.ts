@@ -15,8 +15,8 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   Cluster: {
     up: ["start a cluster on this machine, one process per master", "up", "up --masters 1 --runtime containers --detach"],
     down: ["stop all masters; the data stays", "down"],
-    start: ["start stopped masters and container nodes", "start m2", "start --all"],
-    stop: ["stop the named masters without failing their clients' calls, and leave them down", "stop m2", "stop leader"],
+    start: ["start stopped masters and nodes", "start m2", "start --all"],
+    stop: ["stop the named masters without failing their clients' calls, or hollow nodes, and leave them down", "stop m2", "stop leader"],
     restart: [
       "restart the named masters, even on other machines; by default, restart all local processes but keep containers running",
       "restart --rolling",
@@ -26,12 +26,12 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     wait: ["wait until the cluster is ready, or has a quorum or leader", "wait --for ready --timeout 60s"],
   },
   "Fault injection": {
-    kill: ["SIGKILL masters (and report the failover) or a container node and its pods", "kill leader"],
-    pause: ["SIGSTOP masters", "pause m2"],
-    resume: ["SIGCONT paused masters", "resume m2"],
-    partition: ["isolate masters from the others, as dropped packets do", "partition m1 --for 10s"],
+    kill: ["SIGKILL masters (and report the failover) or nodes and their pods", "kill leader", "kill node-1", "kill zone=zone-a"],
+    pause: ["SIGSTOP masters, or freeze hollow nodes", "pause m2"],
+    resume: ["let paused masters or hollow nodes continue", "resume m2"],
+    partition: ["isolate masters or hollow nodes, as dropped packets do", "partition m1 --for 10s"],
     cut: [
-      "cut the links of one master, the link between two, or the connections of a service under run --chaos",
+      "cut off a master or a hollow node, or cut the link between two masters or the connections of a service under run --chaos",
       "cut m1 m2 --one-way",
       "cut m3",
     ],
@@ -42,7 +42,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     ],
     disk: ["make a master's disk slow or hang", "disk m2 --slow 300ms"],
     clock: ["shift a master's wall clock", "clock m2 +5m", "clock m2 -5m"],
-    heal: ["end all injected faults and pauses, of masters and of clients", "heal"],
+    heal: ["end all injected faults and pauses, of masters, hollow nodes and clients", "heal"],
   },
   Testing: {
     try: [
@@ -65,6 +65,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   },
   Inspection: {
     status: ["show the masters, the leader and how many failures the cluster can tolerate", "status -o wide"],
+    raft: ["show the ends of the masters' logs, and tell who won the last elections and why", "raft", "raft --follow"],
     health: ["the image's health check: exit with 0 if a master of this container serves with a quorum", "health"],
     logs: ["print the local masters' logs, merged by time", "logs m1 m2 --follow"],
     top: ["show each master's memory, CPU and log entries per second", "top --watch"],
@@ -145,7 +146,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     "token create": ["print the command with which a machine joins", "token create", "token create --worker --ttl 2h"],
     "token ls": ["list the tokens, without their secrets", "token ls"],
     "token rm": ["revoke tokens; machines that have already joined are not affected", "token rm 4f2k9a"],
-    remove: ["remove a master or worker from the cluster, even if it is down", "remove c"],
+    remove: ["remove a master, a worker or a hollow node from the cluster, even if it is down", "remove c"],
     recover: ["continue as the only master after a majority is permanently lost", "recover", "recover --from backup.db"],
     uninstall: ["undo init or join: remove the service, pods and data from this machine", "uninstall"],
     serve: ["run this machine's master and node in the foreground, as its systemd service does", "serve"],

@@ -73,6 +73,7 @@ function addKeys(store: Command, out: Out, done: Done): void {
   connected(store.command("put <key> [value]"))
     .option("--lease <id>", "attach to a lease (hexadecimal)")
     .option("--prev-kv", "print the previous value")
+    .option("--trace", "show the way of this write through Raft, with measured times")
     .action(async (key, value, flags) => done(await (await keys()).put(key, value, flags, out)));
   ranged(store.command("del <key> [rangeEnd]"))
     .option("--prev-kv", "print the previous value")

@@ -201,8 +201,24 @@ function addNodes(program: Command, out: Out, done: Done): void {
     .option("--cloud-provider <external>", "external: a cloud controller manager gives the node its addresses, id and labels")
     .option("--pod-manifest-path <dir>", "static pod manifests (default: manifests, below the root directory)")
     .action(async (flags) => done(await (await import("../nodes/node-run.ts")).runNode(flags, out)));
+  addHollowNodes(node, out, done);
+  addClusterSelectionFlags(node.command("token"))
+    .option("--ttl <duration>", "how long machines may join with it", "24h")
+    .option("--command", "print a trimast node command for the joining machine, instead of a kubeconfig")
+    .action(async (flags) => done(await (await import("../machines/token.ts")).nodeToken(flags, out)));
+  addRuntime(node, out, done);
+}
+
+function addHollowNodes(node: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(node.command("add"))
     .requiredOption("--hollow <n>", "number of nodes; they share one process")
+    .option("--cpu <quantity>", "CPUs of each node (default: 32)")
+    .option("--memory <quantity>", "memory of each node (default: 256Gi)")
+    .option("--pods <n>", "pods that fit on each node (default: 110)")
+    .option("--resources <name=amount...>", "further capacity, such as nvidia.com/gpu=8")
+    .option("--labels <key=value...>", "labels of each node")
+    .option("--taints <taint...>", "taints of each node, such as gpu=true:NoSchedule")
+    .option("--zone <name>", "zone of all these nodes (default: zone-a, zone-b and zone-c in turn)")
     .option("--stages <files...>", "Stage files that decide the status of matching pods; other pods run and become ready")
     .option(
       "--heartbeat-factor <n>",
@@ -211,11 +227,6 @@ function addNodes(program: Command, out: Out, done: Done): void {
     .option("--kubeconfig <file>", "kubeconfig of a cluster on other machines: the nodes stay in the foreground")
     .option("--first <n>", "with --kubeconfig: number of the first node (default: after the cluster's last)")
     .action(async (flags) => done(await (await import("../nodes/node.ts")).addNodes(flags, out)));
-  addClusterSelectionFlags(node.command("token"))
-    .option("--ttl <duration>", "how long machines may join with it", "24h")
-    .option("--command", "print a trimast node command for the joining machine, instead of a kubeconfig")
-    .action(async (flags) => done(await (await import("../machines/token.ts")).nodeToken(flags, out)));
-  addRuntime(node, out, done);
 }
 
 function addRuntime(node: Command, out: Out, done: Done): void {
@@ -260,7 +271,7 @@ function addLife(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("start [names...]"))
     .option("--all", "start all that are down")
     .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
-  addClusterSelectionFlags(program.command("stop [masters...]")).action(async (names, flags) =>
+  addClusterSelectionFlags(program.command("stop [names...]")).action(async (names, flags) =>
     done(await (await import("../verbs/stop.ts")).stop(names, flags, out)),
   );
   addClusterSelectionFlags(program.command("restart [names...]"))
@@ -323,7 +334,14 @@ function addLooking(program: Command, out: Out, done: Done): void {
     .action(async (flags) => done(await (await import("../status/ls.ts")).listClusters(flags, out)));
   addClusterSelectionFlags(program.command("status"))
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "wide", "name"]))
+    .option("-w, --watch", "print it again whenever it changes, until interrupted")
     .action(async (flags) => done(await (await import("../status/status.ts")).status(flags, out)));
+  addClusterSelectionFlags(program.command("raft"))
+    .option("-f, --follow", "keep telling what happens, until interrupted")
+    .addOption(
+      new Option("-o, --output <format>", "text or json; with --follow, json has one event on each line").choices(["text", "json"]),
+    )
+    .action(async (flags) => done(await (await import("../status/raft.ts")).raft(flags, out)));
   addClusterSelectionFlags(program.command("wait"))
     .addOption(new Option("--for <condition>", "condition to wait for").choices(["quorum", "leader", "ready"]).default("ready"))
     .option("--timeout <duration>", "exit with code 3 after this time (default: 30s)")

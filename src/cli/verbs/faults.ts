@@ -6,13 +6,16 @@ import {
   healMasters,
   type InjectedFault,
   injectFault,
+  observeFailedNodes,
   pollUntil,
+  repairHollowNodes,
 } from "../../cluster/members/index.ts";
 import { fixFor, parseDuration } from "../../cluster/settings/index.ts";
 import { FAULT_MS_MAX, isServiceVerb, listVerbsEndedBy } from "../../faults/table/index.ts";
 import { observeLocalCluster, parseMasterNames } from "../../operations/observe/index.ts";
 import { CliError, type ExitCode } from "../errors.ts";
 import { RECOVERY_MS_MAX } from "../limits.ts";
+import { namesHollowNodes, runOnHollowNodes } from "../nodes/hollow-faults.ts";
 import type { Out } from "../out.ts";
 import { dataDirOf } from "../resolve.ts";
 import { warn } from "../style.ts";
@@ -31,13 +34,20 @@ export interface LinkFlags extends FaultFlags {
 /** Returns the masters among the names, or the exit code if they are services of a chaos run, which has then disturbed their links. */
 async function chooseMasters(
   names: readonly string[],
-  fault: Pick<BeginRequest, "verb" | "delayMs">,
+  fault: Pick<BeginRequest, "verb" | "delayMs" | "isPartial">,
   flags: LinkFlags,
   out: Out,
 ): Promise<readonly string[] | ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const { masters, services } = await resolveVictims(dataDir, names);
-  if (services.length === 0) return masters;
+  if (services.length === 0 && namesHollowNodes(dataDir, masters) === undefined) return masters;
+  if (services.length === 0) {
+    if (fault.verb !== "cut" || fault.isPartial)
+      throw new CliError("TE0002", "that fault is for masters; a hollow node can be killed, stopped, paused or cut off as a whole", {
+        fix: `trimast partition ${names.join(" ")}`,
+      });
+    return (await runOnHollowNodes({ dataDir, names: masters, action: "cut", forMs: timerOf(flags.for, "--for") }, out)) ?? masters;
+  }
   if (flags.oneWay || names.length > 1 || !isServiceVerb(fault.verb))
     throw new CliError("TE0002", "that fault is for masters; a service has only its connections to the cluster", {
       fix: `trimast cut ${names[0]}, or trimast slow ${names[0]} 200ms`,
@@ -80,7 +90,7 @@ export async function slow(typed: readonly string[], delay: string, flags: LinkF
 /** Cuts all links of one master, or only its link to a second one. */
 export async function cut(typed: readonly string[], flags: LinkFlags, out: Out): Promise<ExitCode> {
   if (typed.length === 1 && !flags.oneWay) return partition(typed, flags, out);
-  const ends = await chooseMasters(typed, { verb: "cut" }, flags, out);
+  const ends = await chooseMasters(typed, { verb: "cut", isPartial: true }, flags, out);
   if (typeof ends === "number") return ends;
   const { view, dataDir } = await observeRunningCluster(flags);
   const [from, to] = resolveEnds(view, ends);
@@ -157,8 +167,9 @@ async function inject(view: ClusterView, parts: readonly InjectedFault[], flags:
 export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   await endFaults(dataDir, { verbs: listVerbsEndedBy("heal", "resume") });
-  const unhealed = await healMasters(() => observeLocalCluster(dataDir));
-  await observeRunningCluster(flags);
+  const unhealedMasters = await healMasters(() => observeLocalCluster(dataDir));
+  const { view } = await observeRunningCluster(flags);
+  const unhealed = [...unhealedMasters, ...(await repairHollowNodes(dataDir, view.file, "heal"))];
   const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {
     const now = await observeLocalCluster(dataDir);
     // Masters report a hanging disk or a closed link for a moment after its repair, so the quorum is no measure yet.
@@ -166,7 +177,7 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
     const isRecovering = !hasQuorum(now.quorum) || now.members.some((m) => m.status?.sickness !== undefined);
     return hasQuorum({ ...now.quorum, up: running }) && isRecovering ? undefined : now;
   });
-  const after = recovered ?? (await observeLocalCluster(dataDir));
+  const after = { ...(recovered ?? (await observeLocalCluster(dataDir))), hollowNodes: await observeFailedNodes(dataDir, view.file) };
   if (unhealed.length === 0) return reportFault("no injected faults any more", "trimast status", after, out);
   return reportFault(`ended the injected faults of all masters but ${unhealed.join(", ")}`, "trimast status", after, out, warn);
 }

@@ -14,6 +14,7 @@ import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import { addDataDirToHint } from "../hints.ts";
 import { FAILOVER_TIMEOUT_MS } from "../limits.ts";
 import { killOne } from "../nodes/container-nodes.ts";
+import { runOnHollowNodes } from "../nodes/hollow-faults.ts";
 import type { Out } from "../out.ts";
 import { type KillFacts, killText, quorumLines } from "../printers.ts";
 import { dataDirOf } from "../resolve.ts";
@@ -32,6 +33,8 @@ export async function kill(typed: readonly string[], flags: KillFlags, out: Out)
   if (services.length > 0 && flags.output === "json")
     throw new CliError("TE0002", "-o json describes the failover of masters, and not of a service", { fix: "leave out -o json" });
   if (services.length > 0) return disturbServices(dataDir, { verb: "kill", services }, out);
+  const ofNodes = await runOnHollowNodes({ dataDir, names, action: "kill", output: flags.output }, out);
+  if (ofNodes !== undefined) return ofNodes;
   const [node] = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), names).nodes;
   if (node !== undefined && names.length > 1)
     throw new CliError("TE0002", `${node.name} is a node, which is killed by itself`, { fix: `trimast kill ${node.name}` });
@@ -113,6 +116,11 @@ async function signalMaster(names: readonly string[], flags: KillFlags, out: Out
   const victims = await resolveVictims(dataDir, names, { isRepair: !isPause });
   if (victims.services.length > 0 && isPause) return disturbServices(dataDir, { verb: "pause", services: victims.services }, out);
   if (victims.services.length > 0) return endFaults(dataDir, { verbs: ["pause"], victims }).then(() => reportRestored(victims, out));
+  const ofNodes = await runOnHollowNodes(
+    { dataDir, names: victims.masters, action: isPause ? "pause" : "resume", output: flags.output },
+    out,
+  );
+  if (ofNodes !== undefined) return ofNodes;
   const view = await observeLocalCluster(dataDir);
   const masters = chooseAll(view, victims.masters);
   for (const { name } of masters) checkPauseOrResume(view, name, isPause ? "pause" : "resume");

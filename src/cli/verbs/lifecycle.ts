@@ -15,6 +15,7 @@ import {
 import { promptForConfirmation } from "../confirm.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import { addDataDirToHint } from "../hints.ts";
+import { runOnHollowNodes } from "../nodes/hollow-faults.ts";
 import type { Out } from "../out.ts";
 import { resolveNonServiceDataDir } from "../resolve.ts";
 import { printStartEvents } from "../start-events.ts";
@@ -37,6 +38,8 @@ export async function start(names: readonly string[], flags: LifecycleFlags, out
   // `startCluster` refuses both names and `--all`, and neither of them.
   if (all !== names.length > 0) await endFaults(dataDir, { verbs: listVerbsEndedBy("start"), ...(!all && { victims }) });
   if (victims.services.length > 0 && !all) return reportRestored(victims, out);
+  const ofNodes = all || names.length === 0 ? undefined : await runOnHollowNodes({ dataDir, names: victims.masters, action: "start" }, out);
+  if (ofNodes !== undefined) return ofNodes;
   await startCluster({ dataDir, names: all ? names : victims.masters, all, report: printStartEvents(dataDir, out) });
   return EXIT.done;
 }

@@ -1,6 +1,7 @@
 import { splitNodeAndMasterNames, stopNamedMasters } from "../../operations/lifecycle/index.ts";
 import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.ts";
 import { CliError, type ExitCode } from "../errors.ts";
+import { runOnHollowNodes } from "../nodes/hollow-faults.ts";
 import type { Out } from "../out.ts";
 import { resolveNonServiceDataDir } from "../resolve.ts";
 import { printStartEvents } from "../start-events.ts";
@@ -15,9 +16,13 @@ export async function stop(requested: readonly string[], flags: LifecycleFlags, 
   const dataDir = resolveNonServiceDataDir(flags.dataDir, process.env);
   const { masters: resolved, services } = await resolveVictims(dataDir, requested);
   if (services.length > 0) return disturbServices(dataDir, { verb: "stop", services }, out);
+  const ofNodes = await runOnHollowNodes({ dataDir, names: resolved, action: "stop" }, out);
+  if (ofNodes !== undefined) return ofNodes;
   const { nodes, masters } = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), resolved);
   if (nodes[0] !== undefined)
-    throw new CliError("TE0002", `${nodes[0].name} is a node, and stop takes only masters`, { fix: `trimast kill ${nodes[0].name}` });
+    throw new CliError("TE0002", `${nodes[0].name} runs containers, and stop takes only masters and hollow nodes`, {
+      fix: `trimast kill ${nodes[0].name}`,
+    });
   const before = await observeLocalCluster(dataDir);
   const isDown = (who: string): boolean => before.members.some(({ name, state }) => name === resolveName(before, who) && state === "down");
   const running = chooseAll(

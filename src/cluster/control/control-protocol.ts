@@ -1,4 +1,4 @@
-import type { FaultView } from "../../faults/table/index.ts";
+import type { FaultView, HollowNodeAction, NodeVerb } from "../../faults/table/index.ts";
 import type { StartRefusal } from "../../store/etcd/decision/index.ts";
 import type { ClusterSpec, ServiceCommand } from "../settings/index.ts";
 
@@ -253,4 +253,20 @@ export type { StartRefusal };
 export interface InstallationStatus {
   /** The reason why no master could start from that folder. */
   readonly problem?: string | undefined;
+}
+
+/** POST /nodes, to a process of hollow nodes. It responds with the names of the nodes that have changed. */
+export interface NodesRequest {
+  readonly action: HollowNodeAction;
+  readonly names: readonly string[];
+  readonly forMs?: number | undefined;
+  readonly isDryRun: boolean;
+}
+
+/** GET /nodes lists these. */
+export interface FailedNode {
+  readonly name: string;
+  readonly fault: NodeVerb;
+  /** The node controller has noticed the fault. */
+  readonly isNotReady: boolean;
 }

@@ -1,4 +1,5 @@
 export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./control-client.ts";
+export type { FailedNode, NodesRequest } from "./control-protocol.ts";
 export {
   type BackupStatus,
   type ClusterMember,

@@ -67,6 +67,8 @@ export interface ClusterFile {
   readonly nodes?: readonly ComponentProcess[];
   /** Nodes that start beside those of the specification: `node add` puts them here. */
   readonly addedNodes?: readonly NodeGroup[];
+  /** The numbers of the hollow nodes that `trimast remove` has removed. Their names are not used again. */
+  readonly removedNodes?: readonly number[];
   /** Masters that `resize` has removed or is about to add. Their folders belong to the cluster, and they return at the same addresses. */
   readonly spareMasters?: readonly SpareMaster[];
   /** The number of masters that an unfinished `resize` was given. */

@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import type { NodeSettings } from "../../kube/meta/index.ts";
 import { readText } from "../../lib/host/text/index.ts";
 
 /** Hollow nodes node-FIRST .. node-(FIRST+COUNT-1), which one process carries. */
@@ -14,7 +15,9 @@ export interface StagesFile {
   readonly isStrict?: true;
 }
 /** Nodes that were added to a running cluster. */
-export interface NodeGroup extends NodeRange {
+export interface NodeGroup extends NodeRange, NodeSettings {
+  /** The numbers of the nodes in the range that `trimast remove` has removed. This is derived from `removedNodes`, and not stored. */
+  readonly removed?: readonly number[];
   readonly stages: readonly StagesFile[];
   /** The nodes' heartbeats are this many times slower than a kubelet's. It is absent if they keep a kubelet's pace. */
   readonly heartbeatFactor?: number;

@@ -117,7 +117,7 @@ export function clusterFolder(masters: readonly string[]): OwnedFolder {
       ],
       ...(names === "" ? [] : [[new RegExp(`^(${names})$`), MEMBER_FOLDER] as const]),
       [/^backups$/, BACKUPS],
-      // Where a process's start time cannot be read, its socket proves that it runs.
+      // Hollow nodes take their faults on a socket. Where a process's start time cannot be read, its socket proves that it runs.
       [new RegExp(`^(${processes})$`), SOCKET_FOLDER],
       [/^\.trimast-doctor-\w{6}$/, { files: /^sync$/ }],
     ],

@@ -11,6 +11,14 @@ export {
 } from "./client-faults.ts";
 export { createDeadlockCheck } from "./deadlock.ts";
 export {
+  actOnHollowNodes,
+  findHollowNodes,
+  type HollowNode,
+  listHollowNodes,
+  observeFailedNodes,
+  repairHollowNodes,
+} from "./hollow-nodes.ts";
+export {
   ElectionDeadlocked,
   MasterEnded,
   MasterLacksRoom,
@@ -47,6 +55,7 @@ export {
   listMemberHealth,
   verdictOf,
 } from "./quorum.ts";
+export { RaftObserver } from "./raft.ts";
 export { addRemoteStatuses, type FetchMemberStatus } from "./remote-statuses.ts";
 export { replicationLag } from "./store-problems.ts";
 export { SupervisorSilent } from "./supervision.ts";

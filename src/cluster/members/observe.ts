@@ -1,7 +1,8 @@
 import { statSync } from "node:fs";
+import { VERBS } from "../../faults/table/index.ts";
 import { freeBytesAt } from "../../lib/host/folders/index.ts";
 import { rssBytesOf } from "../../lib/host/process/index.ts";
-import { ControlRefused, ControlUnreachable, controlGet, type MasterStatus, STOPPING } from "../control/index.ts";
+import { ControlRefused, ControlUnreachable, controlGet, type FailedNode, type MasterStatus, STOPPING } from "../control/index.ts";
 import {
   argumentsPath,
   type ClusterFile,
@@ -126,14 +127,30 @@ function describeOwnFaults({ name, status }: MemberView): readonly string[] {
 }
 
 /** Returns the nodes and other components that are down while masters run. Nodes with containers are known by their own names. */
-export function findComponentProblems({ file, nodes = [] }: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
+export function findComponentProblems({ file, nodes = [], hollowNodes }: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
   if (listLiveMasters(file).length === 0) return [];
   const running = new Set(listLiveProcesses(file).map(({ name }) => name));
   const plans = processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
   return [
     ...plans.map(({ component }) => ({ what: `the process of ${component} is down`, fix: advise("mastersDown", kind) })),
     ...nodes.filter(({ state }) => state === "down").map(({ name }) => ({ what: `${name} is down`, fix: advise("down", kind, { name }) })),
+    ...describeFailedNodes(hollowNodes?.failed ?? []),
   ];
+}
+
+/** A fault of a zone may have hit thousands of nodes, so more than this many with one fault share a line. */
+const FAILED_NODES_LISTED_MAX = 5;
+
+function describeFailedNodes(failed: readonly FailedNode[]): readonly ClusterProblem[] {
+  return [...Map.groupBy(failed, ({ fault }) => fault)].flatMap(([fault, nodes]) => {
+    const { participle, endedBy } = VERBS[fault];
+    if (nodes.length > FAILED_NODES_LISTED_MAX)
+      return { what: `${nodes.length} hollow nodes are ${participle}`, fix: endedBy === "start" ? "trimast start --all" : "trimast heal" };
+    return nodes.map(({ name }) => ({
+      what: `${name} is ${participle}`,
+      fix: endedBy === "heal" ? "trimast heal" : `trimast ${endedBy} ${name}`,
+    }));
+  });
 }
 
 /** A member can be added only with a quorum, so the masters that may still have their data must be a majority. */

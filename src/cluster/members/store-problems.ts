@@ -54,7 +54,10 @@ function findDiskProblems({ name, status }: MemberView): readonly ClusterProblem
 function findHealthProblems(member: MemberView, view: ClusterView): readonly ClusterProblem[] {
   const { name, status } = member;
   const lag = replicationLag(member, view) ?? 0;
-  const lagNote = lag > 0 ? `, and lags by ${lag} ${lag === 1 ? "entry" : "entries"}` : "";
+  const uncommitted = (status?.raftIndex ?? 0) - (status?.commitIndex ?? 0);
+  const entries = (count: number, kind = ""): string => `${count} ${kind}${count === 1 ? "entry" : "entries"}`;
+  // A former leader may have the longest log and still lack what the cluster has committed, so both numbers are given.
+  const lagNote = `${uncommitted > 0 ? `, has ${entries(uncommitted, "uncommitted ")}` : ""}${lag > 0 ? `, and has not applied ${entries(lag, "committed ")}` : ""}`;
   const fix = "it recovers automatically once its disk and its connections to the other members work";
   // If there is no leader at all, that is reported once for the whole cluster.
   if (view.quorum.leader === null) return [];

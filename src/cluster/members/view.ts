@@ -1,4 +1,4 @@
-import type { MasterStatus } from "../control/index.ts";
+import type { FailedNode, MasterStatus } from "../control/index.ts";
 import type { ClusterFile, MasterProcess } from "../directory/index.ts";
 import type { NodeView } from "../processes/index.ts";
 
@@ -70,6 +70,8 @@ export interface ClusterView {
   readonly isApiUnknown?: boolean;
   /** The nodes that run containers on this machine. */
   readonly nodes?: readonly NodeView[];
+  /** This is absent unless the processes of the hollow nodes were queried. */
+  readonly hollowNodes?: { readonly failed: readonly FailedNode[]; readonly silentProcesses: readonly string[] };
   /** Free space on the data directory's disk. Absent if the operating system does not report it. */
   readonly freeBytes?: number;
   /** The earliest notAfter time of this machine's certificates, in ISO 8601 format. It is set only for `trimast status`. */

@@ -9,7 +9,15 @@ export { killDetachedSupervisor, startDetachedSupervisor, supervisorProgram } fr
 export { ENGINE_FLAGS, MASTER_ENVIRONMENT, restartWithEngineSettings, selectEngineFlags } from "./engine-settings.ts";
 export { connectedMajority, type Links, mastersDown } from "./links.ts";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.ts";
-export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.ts";
+export {
+  addNodeGroup,
+  forgetNodeGroups,
+  listNodeNumbers,
+  type NodesArguments,
+  nodeGroupsOf,
+  nodesPlan,
+  recordRemovedNode,
+} from "./nodes.ts";
 export { keepOwnLogShort } from "./own-log.ts";
 export {
   endProcesses,

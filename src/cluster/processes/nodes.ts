@@ -29,9 +29,31 @@ export const nodesPlan = (group: NodeGroup): ProcessPlan => ({
   startsBeforeApi: false,
 });
 
-/** All hollow nodes that a cluster has: those of its specification, and those that were added since. */
-export function nodeGroupsOf({ spec, addedNodes = [] }: Pick<ClusterFile, "spec" | "addedNodes">): readonly NodeGroup[] {
-  return [...lowestFree(spec.nodes ?? 0, addedNodes).map((range) => ({ ...range, stages: [] })), ...addedNodes];
+type Cluster = Pick<ClusterFile, "spec" | "addedNodes" | "removedNodes">;
+
+/** Returns the groups of the specification, which get the lowest free numbers, and then those that were added since. */
+function listAllGroups({ spec, addedNodes = [] }: Cluster): readonly NodeGroup[] {
+  const groups: NodeGroup[] = [];
+  for (const { count, ...settings } of [{ count: spec.nodes ?? 0 }, ...(spec.nodeGroups ?? [])])
+    groups.push(...lowestFree(count, [...groups, ...addedNodes]).map((range) => ({ ...range, ...settings, stages: [] })));
+  return [...groups, ...addedNodes];
+}
+
+/** Returns the groups that still have a node. */
+export function nodeGroupsOf(cluster: Cluster): readonly NodeGroup[] {
+  return listAllGroups(cluster).flatMap((group) => {
+    const removed = (cluster.removedNodes ?? []).filter((number) => number >= group.first && number < group.first + group.count);
+    if (removed.length === 0) return group;
+    return removed.length < group.count ? { ...group, removed } : [];
+  });
+}
+
+export const listNodeNumbers = ({ first, count, removed = [] }: NodeGroup): readonly number[] =>
+  Array.from({ length: count }, (_, i) => first + i).filter((number) => !removed.includes(number));
+
+/** Remembers that a hollow node must not start with the cluster any more. */
+export function recordRemovedNode(dataDir: string, number: number): void {
+  updateClusterFile(dataDir, (file) => file && { ...file, removedNodes: [...new Set([...(file.removedNodes ?? []), number])] });
 }
 
 /** Adds a group behind all others and remembers it: it starts with the cluster from now on. */
@@ -39,7 +61,10 @@ export function addNodeGroup(dataDir: string, settings: Omit<NodeGroup, "first">
   let group: NodeGroup = { first: 1, ...settings };
   updateClusterFile(dataDir, (file) => {
     if (file === undefined) return undefined;
-    group = { ...group, first: nextFirst([...nodeGroupsOf(file), ...livingNodes(file)]) };
+    group = {
+      ...group,
+      first: nextFirst([...listAllGroups(file), ...livingNodes(file), ...(file.removedNodes ?? []).map((first) => ({ first, count: 1 }))]),
+    };
     return { ...file, addedNodes: [...(file.addedNodes ?? []), group] };
   });
   return group;

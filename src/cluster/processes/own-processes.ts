@@ -1,5 +1,5 @@
 import { closeSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getProcessRef } from "../../lib/host/process/index.ts";
 import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.ts";
@@ -26,7 +26,7 @@ import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-pl
 import { programPath } from "./release.ts";
 import { isDetached, openLog, releaseChild } from "./spawn.ts";
 
-type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
+type Cluster = Pick<ClusterFile, "spec" | "addedNodes" | "removedNodes">;
 /** Components that do not have exactly one process. */
 const PLANS: Partial<Readonly<Record<ChildProcessComponent, (cluster: Cluster) => readonly ProcessPlan[]>>> = {
   "hollow nodes": (cluster) => nodeGroupsOf(cluster).map(nodesPlan),
@@ -99,7 +99,17 @@ interface Spawned {
 export function startProcess({ dataDir, plan, attached, masters = Promise.resolve() }: StartProcess): StartedProcess {
   const { component, name } = plan;
   const proof = getProcessRef(process.pid).startedAt === "" ? { socket: controlSocketPath(dataDir, name) } : {};
-  const args: ProcessArguments = { component, kubeconfig: kubeconfigPath(dataDir), ...plan.args, attached, isSupervised: true, ...proof };
+  const control = plan.nodes === undefined ? {} : { socket: controlSocketPath(dataDir, name) };
+  const args: ProcessArguments = {
+    component,
+    kubeconfig: kubeconfigPath(dataDir),
+    ...plan.args,
+    attached,
+    isSupervised: true,
+    ...proof,
+    ...control,
+  };
+  if (args.socket !== undefined) mkdirSync(join(dataDir, name), { recursive: true, mode: DIRECTORY_MODE });
   const path = argumentsPath(dataDir, name);
   mkdirSync(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
   writeFileSync(path, JSON.stringify(args), { mode: FILE_MODE });

@@ -14,7 +14,8 @@ export interface ProcessArguments {
   readonly isSupervised: boolean;
   /**
    * The path of a socket on which the process listens, to prove that it is still running. A pid alone is no proof, because pids
-   * are reused. It is absent if the operating system reports the start times of processes, which serve the same purpose.
+   * are reused. It is absent if the operating system reports the start times of processes, which serve the same purpose. A process of
+   * hollow nodes always has it, because it takes their faults there.
    */
   readonly socket?: string;
 }

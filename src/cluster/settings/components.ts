@@ -45,7 +45,7 @@ export const COMPONENTS = [
   { name: "scheduler", runsOn: "master", needs: ["apiserver"], config: ["schedulerConfig"] },
   { name: "controllers", runsOn: "master", needs: ["apiserver"], config: ["bootstrapSigner"] },
   { name: "registry", runsOn: "master", needs: ["apiserver"], config: ["mirrorOf"] },
-  { name: "hollow nodes", runsOn: "own process", needs: ["apiserver"], config: ["nodes"] },
+  { name: "hollow nodes", runsOn: "own process", needs: ["apiserver"], config: ["nodes", "nodeGroups"] },
   {
     name: "container node",
     runsOn: "own process",

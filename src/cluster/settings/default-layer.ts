@@ -15,12 +15,12 @@ const API_PORT = 6443;
 const DEFAULT_SIMULATED_NODES = 3;
 
 /** The masters of a new cluster share one API address (`front`) on port 6443. Their own API ports are 16443, 26443 and so on. */
-export const newClusterDefaults = ({ requested }: SpecSources, { runtime }: SettingsLayer): SettingsLayer => ({
+export const newClusterDefaults = ({ requested }: SpecSources, { runtime, nodeGroups }: SettingsLayer): SettingsLayer => ({
   roles: ROLES,
   front: `https://127.0.0.1:${API_PORT}`,
   apiUrls: requested.masters.map((_, i) => `https://127.0.0.1:${(i + 1) * 10_000 + API_PORT}`),
   // A `runtime` adds a node that runs real containers, so no simulated nodes are needed.
-  nodes: runtime === undefined ? DEFAULT_SIMULATED_NODES : 0,
+  nodes: runtime === undefined && nodeGroups === undefined ? DEFAULT_SIMULATED_NODES : 0,
   seccompDefault: true,
 });
 

@@ -114,6 +114,11 @@ export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
     { key: "name", value: spec.name, isDefault: false },
     ...spec.masters.flatMap(listMasterKeys),
     ...listKeys(SPEC_KEY_DEFINITIONS, values, ""),
+    {
+      key: "nodeGroups",
+      value: spec.nodeGroups === undefined ? null : JSON.stringify(spec.nodeGroups),
+      isDefault: spec.nodeGroups === undefined,
+    },
   ];
 }
 

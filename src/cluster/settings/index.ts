@@ -45,6 +45,7 @@ export {
 export { kubeconfigExportCommand } from "./kubeconfig-export.ts";
 export { buildProvenance, type Provenance, type SettingsLayer, storedSpecToLayer } from "./layers.ts";
 export { isLoopback } from "./loopback.ts";
+export type { NodeGroupSettings } from "./node-groups.ts";
 export {
   checkWeakenedSettings,
   findWeakened,
@@ -82,7 +83,7 @@ export { DEFAULT_STORE, STORE, type StoreSettings } from "./store-keys.ts";
 export { forMaster } from "./tls.ts";
 export { tlsFiles } from "./tls-files.ts";
 export { listCertificateWarnings, throwIfTlsRestrictionsDiffer } from "./tls-restrictions.ts";
-export { oneOf, users } from "./values.ts";
+export { oneOf, parsePairs, users } from "./values.ts";
 export type { Resolved } from "./variables.ts";
 export { readFlagOrEnv } from "./variables.ts";
 export { VERSION } from "./version.ts";

@@ -19,6 +19,8 @@ export interface ValueType<T> {
   readonly schema: JsonSchema;
   /** With this, `read` gets a number as it was typed, such as "0010", and not as YAML's value of it. */
   readonly isLiteral?: true;
+  /** With this, a mapping is accepted too, and `read` gets it as a list of texts of the form KEY=VALUE. */
+  readonly isMapping?: true;
   read(written: Written, file: string): T | undefined | InvalidValue;
 }
 

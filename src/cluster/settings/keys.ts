@@ -4,6 +4,7 @@ import { AUDIT_WEBHOOK, type AuditWebhookSettings, auditWebhookOf } from "./audi
 import { BACKUP_KEYS, type BackupSettings, parseBackupSettings } from "./backups.ts";
 import * as flag from "./flag-forms.ts";
 import { type EtcdFlag, type FlagForm, key, needed, type Settings, section, sections } from "./key.ts";
+import { NODE_GROUPS } from "./node-groups.ts";
 import { etcd, onceExperimental, STORE } from "./store-keys.ts";
 import * as value from "./values.ts";
 
@@ -221,8 +222,9 @@ export const CLUSTER_WIDE_SETTINGS = {
   nodes: key({
     type: value.integer({ minimum: 0, maximum: HOLLOW_NODES_MAX }, `a number of hollow nodes up to ${HOLLOW_NODES_MAX}`),
     about: "hollow nodes that trimast up starts",
-    defaultNote: "`3`; `0` if `roles` or `runtime` is set",
+    defaultNote: "`3`; `0` if `roles`, `nodeGroups` or `runtime` is set",
   }),
+  nodeGroups: key({ type: NODE_GROUPS, about: "further hollow nodes that trimast up starts, with their size, labels, taints and zone" }),
   /** A node on this machine that runs containers; none where it is absent. */
   runtime: key({
     type: value.oneOf("containers"),

@@ -96,6 +96,7 @@ const NOT_FOR_MACHINES = {
   tls: "the masters make and share their certificates",
   roles: "each master has all roles",
   nodes: "hollow nodes are started by trimast node add --kubeconfig",
+  nodeGroups: "hollow nodes are started by trimast node add --kubeconfig",
   runtime: "each machine is a node, unless it is given --no-node",
   containerNodes: "each machine is one node",
 } as const satisfies Partial<Record<keyof typeof SPEC_KEY_DEFINITIONS, string>>;

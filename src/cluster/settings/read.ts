@@ -1,4 +1,4 @@
-import { isScalar, isSeq, type Node, type YAMLMap, type Scalar as YamlScalar } from "yaml";
+import { isMap, isScalar, isSeq, type Node, type YAMLMap, type Scalar as YamlScalar } from "yaml";
 import { errorAt, expectKeys, expectMapping, type YamlFile } from "../../lib/base/yaml/index.ts";
 import {
   InvalidValue,
@@ -9,6 +9,7 @@ import {
   type Scalar,
   type Section,
   type SectionList,
+  type ValueType,
   type Written,
 } from "./key.ts";
 
@@ -41,7 +42,7 @@ function readKey(reading: Reading, map: YAMLMap, { type }: Key<unknown>, name: s
   if (node === undefined) return undefined;
   if ("keys" in type) return readSection(reading, node, type, `\`${name}\``);
   if ("items" in type) return readList(reading, node, type, name);
-  const value = type.read(writtenIn(reading, node, name, type.isLiteral), reading.file);
+  const value = type.read(writtenIn(reading, node, name, type), reading.file);
   if (value instanceof InvalidValue) throw errorAt(reading, node, `${name}: ${value.why}`);
   return value;
 }
@@ -51,10 +52,12 @@ function readList<T>(reading: Reading, node: Node, { items, list, item, make }: 
   return make(node.items.map((one) => readSection(reading, one as Node, items, item)));
 }
 
-function writtenIn(reading: Reading, node: Node, name: string, isLiteral = false): Written {
+function writtenIn(reading: Reading, node: Node, name: string, { isLiteral, isMapping }: ValueType<unknown>): Written {
   const read = ({ value, source }: YamlScalar): Scalar => (isLiteral && typeof value === "number" ? (source ?? value) : (value as Scalar));
   if (isScalar(node)) return read(node);
   if (isSeq(node) && node.items.every(isScalar)) return node.items.map((one) => read(one as YamlScalar));
+  if (isMapping && isMap(node) && node.items.every(({ key, value }) => isScalar(key) && isScalar(value)))
+    return node.items.map(({ key, value }) => `${read(key as YamlScalar)}=${read(value as YamlScalar) ?? ""}`);
   throw errorAt(reading, node, `${name}: write a text or a list of texts, no mapping`);
 }
 

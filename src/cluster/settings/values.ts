@@ -135,6 +135,23 @@ export const loopbackAddress = single({ type: "string", pattern: `^off$|${ADDRES
 
 const TEXTS = { type: ["array", "string"], items: { type: "string" } };
 export const texts = commaList(TEXTS, whole);
+/** Kubernetes' rules for a quantity are checked together with the other settings of a node. */
+export const quantity = literal(single({ type: ["string", "number"] }, (value) => value));
+/** Turns texts of the form KEY=VALUE into a mapping. */
+export function parsePairs(pairs: readonly string[]): Readonly<Record<string, string>> | InvalidValue {
+  const entries = new Map<string, string>();
+  for (const pair of pairs) {
+    const at = pair.indexOf("=");
+    if (at < 1) return new InvalidValue(`${pair}: write KEY=VALUE`);
+    if (entries.has(pair.slice(0, at))) return new InvalidValue(`${pair.slice(0, at)} is given twice`);
+    entries.set(pair.slice(0, at), pair.slice(at + 1));
+  }
+  return Object.fromEntries(entries);
+}
+export const pairs: ValueType<Readonly<Record<string, string>>> = {
+  ...literal(list({ type: "object", additionalProperties: { type: ["string", "number", "boolean"] } }, parsePairs)),
+  isMapping: true,
+};
 /** A common name may contain commas. */
 export const commonNames = literal(list(TEXTS, whole));
 export const someOf = (choices: readonly string[]): ValueType<readonly string[]> =>

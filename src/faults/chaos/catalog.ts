@@ -1,3 +1,4 @@
+import { isNodeVictim } from "../../kube/meta/index.ts";
 import type { FaultPeriod } from "../findings/index.ts";
 import {
   CHAOS_FAULTS,
@@ -6,6 +7,7 @@ import {
   FAULT_VERBS,
   findChaosFault,
   getVerbDefinition,
+  isNodeVerb,
   isServiceVerb,
   listChaosFaults,
 } from "../table/index.ts";
@@ -13,8 +15,9 @@ import { type Attack, killAttack, MINORITY_ATTACKS, partitionAttack, pauseAttack
 import { COMPACTION, createClientAttack, LEASE_LOSS, LOST_RESPONSE, OVERLOAD, WATCH_DROP } from "./client-attacks.ts";
 import { createFailoverAttack, createOutageAttack, type LongAttack } from "./long-attacks.ts";
 import type { FaultRecord } from "./nemesis.ts";
+import { createNodeAttack } from "./node-attacks.ts";
 import { createRollingRestart, createStopAttack } from "./planned-attacks.ts";
-import { createServiceAttack } from "./service-attacks.ts";
+import { createServiceAttack, findProcesses } from "./service-attacks.ts";
 import type { Stage } from "./stage.ts";
 import { chooseNamedVictims, describeVictims } from "./victims.ts";
 
@@ -59,7 +62,7 @@ export function expandFaultName(name: string): readonly string[] {
   return NAMEABLE_FAULT_NAMES.filter((candidate) => candidate === toFlagName(name));
 }
 
-/** A fault that is neither the command's own nor in the table is aimed at a service. */
+/** A fault that is neither the command's own nor in the table is aimed at a service or a node. */
 export const effectOf = ({ name, ownEffect }: Pick<FaultRecord, "name" | "ownEffect">): Effect =>
   ownEffect ?? findChaosFault(toFlagName(name))?.effect ?? "service";
 
@@ -120,7 +123,9 @@ export function createAttacks(names: readonly string[], stage: Stage, victims: R
   const ofMasters = [...MINORITY_ATTACKS.map(aim).map(observe), ...longAttacks, ...[...planned, ...parts].map(observe)];
   const ofServices = [...new Set(names)].sort().flatMap((name) => {
     const [verb = "", victim] = name.split("@");
-    return isServiceVerb(verb) && victim !== undefined ? createServiceAttack(stage, verb, victim) : [];
+    if (victim === undefined) return [];
+    if (isNodeVerb(verb) && isNodeVictim(victim) && findProcesses(stage, victim).length === 0) return createNodeAttack(stage, verb, victim);
+    return isServiceVerb(verb) ? createServiceAttack(stage, verb, victim) : [];
   });
   return [...ofMasters.filter(({ name }) => names.includes(toFlagName(name))), ...ofServices];
 }

@@ -16,5 +16,5 @@ export { type AcknowledgedChange, type Change, ChangeIndex } from "./change-inde
 export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.ts";
 export { type Coverage, type FaultRecord, faultsDuring, type Gap, Nemesis, type NemesisOptions } from "./nemesis.ts";
 export { findProcesses, HOLDER, ServiceCheck } from "./service-attacks.ts";
-export type { ServiceProcess, Services, Stage } from "./stage.ts";
+export type { Nodes, ServiceProcess, Services, Stage } from "./stage.ts";
 export { chooseNamedVictims, formatVictims, VICTIM_ROLES, VICTIM_SEPARATOR } from "./victims.ts";

@@ -1,5 +1,5 @@
 import type { ClientObserver, RunEvent } from "../findings/index.ts";
-import type { ClientFault, ServiceVerb } from "../table/index.ts";
+import type { ClientFault, NodeVerb, ServiceVerb } from "../table/index.ts";
 
 /** One process of the application, with an identity of its own. */
 export interface ServiceProcess {
@@ -13,6 +13,13 @@ export interface Services {
   readonly processes: readonly ServiceProcess[];
   disturb(instance: string, verb: ServiceVerb, delayMs?: number): Promise<void>;
   restore(instance: string, verb: ServiceVerb): Promise<void>;
+}
+
+/** Injects faults into hollow nodes. A victim is one node or a zone. */
+export interface Nodes {
+  disturb(victim: string, verb: NodeVerb): Promise<void>;
+  restore(victim: string, verb: NodeVerb): Promise<void>;
+  areNotReady(victim: string): Promise<boolean>;
 }
 
 /** Gives the long faults access to the clients under test. */
@@ -34,6 +41,7 @@ export interface Stage {
   /** Lets a master's disk hang, or its clock jump. Healing ends that. */
   disturbMaster(name: string, part: "disk" | "clock"): Promise<void>;
   readonly services: Services;
+  readonly nodes: Nodes;
   readRevision(): Promise<number>;
   /** These two act on the injectors of all masters. */
   setFault(id: string, fault: ClientFault): Promise<void>;

@@ -14,6 +14,17 @@ export * from "./label-selector.ts";
 export * from "./names.ts";
 export * from "./node-binding.ts";
 export * from "./node-features.ts";
+export {
+  findNodeSettingsProblem,
+  isNodeVictim,
+  NODE_SETTINGS,
+  type NodeSettings,
+  type NodeTaint,
+  parseTaint,
+  toZoneVictim,
+  ZONE_LABEL,
+  zoneOfNode,
+} from "./node-settings.ts";
 export * from "./object.ts";
 export * from "./quantity.ts";
 export * from "./release/index.ts";

@@ -10,7 +10,7 @@ export { addressOf, type Endpoint, endpointOf, isSecure, isUnix } from "./endpoi
 export type { Host } from "./host.ts";
 export type { Identifiers } from "./identifiers.ts";
 export { IdleWriteDelay } from "./idle-write-delay.ts";
-export { type Log, type LogFields, type LogLevel, SILENT } from "./log.ts";
+export { type Log, type LogFields, type LogLevel, parseLogFields, SILENT } from "./log.ts";
 export { type Link, type LinkHandlers, type Net, NO_NET } from "./net.ts";
 export { JobQueue, RoundRobin } from "./round-robin.ts";
 export { inTurn, type Soon, stage, whenAvailable } from "./soon.ts";

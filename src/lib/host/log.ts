@@ -13,3 +13,16 @@ export interface Log {
 }
 
 export const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
+
+/** Returns the fields of a log line in the text format. A quoted value is skipped as a whole, so its content cannot pass for a field, and its escapes become question marks. */
+export function parseLogFields(line: string): ReadonlyMap<string, string> {
+  const fields = new Map<string, string>();
+  // Without their escapes, the quotes of a line alternate between opening and closing.
+  const parts = line.replaceAll(/\\./g, "?").split('"');
+  for (let i = 0; i < parts.length; i += 2)
+    for (const word of parts[i]?.split(" ") ?? []) {
+      const at = word.indexOf("=");
+      if (at > 0) fields.set(word.slice(0, at), word.slice(at + 1) || (parts[i + 1] ?? ""));
+    }
+  return fields;
+}

@@ -53,7 +53,7 @@ const CALLERS_WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", ...CALLER
 export const ROUTES: readonly Route[] = [
   {
     methods: ["GET"],
-    paths: ["/trimast/about", "/trimast/quorum", "/trimast/store"],
+    paths: ["/trimast/about", "/trimast/quorum", "/trimast/raft", "/trimast/store"],
     purpose: "Settings, health and sizes",
     requiredPermissions: [],
     allowedCallers: CALLERS_WITH_ANY_URL_RULE,

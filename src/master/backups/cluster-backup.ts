@@ -21,6 +21,7 @@ export interface ClusterBackup {
   readonly spec: ClusterSpec;
   readonly provenance?: ClusterFile["provenance"];
   readonly addedNodes: readonly NodeGroup[];
+  readonly removedNodes?: readonly number[];
   /** Text of the file that `spec.schedulerConfig` names. */
   readonly schedulerConfig?: string;
   /** By file name below `pki`. */
@@ -47,7 +48,10 @@ export class ClusterBackupUnreadable extends Error {
   override readonly name = "ClusterBackupUnreadable";
 }
 
-export function buildClusterBackup(dataDir: string, file: Pick<ClusterFile, "spec" | "provenance" | "addedNodes">): ClusterBackup {
+export function buildClusterBackup(
+  dataDir: string,
+  file: Pick<ClusterFile, "spec" | "provenance" | "addedNodes" | "removedNodes">,
+): ClusterBackup {
   const read = (path: string): string | undefined => (existsSync(path) ? readFileSync(path, "utf8") : undefined);
   const config = file.spec.schedulerConfig === undefined ? undefined : read(file.spec.schedulerConfig);
   const keys = KEPT_KEYS.flatMap((name) => {
@@ -60,6 +64,7 @@ export function buildClusterBackup(dataDir: string, file: Pick<ClusterFile, "spe
     spec: withoutBindHosts(file.spec),
     ...(file.provenance && { provenance: file.provenance }),
     addedNodes: file.addedNodes ?? [],
+    ...(file.removedNodes && { removedNodes: file.removedNodes }),
     ...(config === undefined ? {} : { schedulerConfig: config }),
     keys: Object.fromEntries(keys) as Record<string, string>,
     ...(volumes.length === 0 ? {} : { volumes }),

@@ -16,7 +16,7 @@ export interface SaveBackupOptions {
   readonly reason: BackupReason;
   readonly chunks: SnapshotChunks;
   /** The parts of cluster.json that are saved next to the snapshot. */
-  readonly clusterFile: Pick<ClusterFile, "spec" | "addedNodes">;
+  readonly clusterFile: Pick<ClusterFile, "spec" | "addedNodes" | "removedNodes">;
   /**
    * The last revision that is known to be committed. `trimast recover` sets it, because its snapshot of a stopped member also includes
    * the uncommitted entries of that member's log.

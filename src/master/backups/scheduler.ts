@@ -181,12 +181,12 @@ export class BackupScheduler {
   /** Each backup includes a copy of cluster.json. It is read again, because masters and nodes may have been added since startup. */
   #readClusterFileForBackup(): SaveBackupOptions["clusterFile"] {
     const { dataDir, specAtStartup, settings } = this.#options;
-    const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: specAtStartup };
+    const { spec, addedNodes = [], removedNodes } = readClusterFile(dataDir) ?? { spec: specAtStartup };
     // `saveBackup` takes its settings from `spec.backups`, or uses the defaults if that is absent. The user may have edited that field,
     // but an edit must wait for the master's restart. So the result has to yield the settings from startup.
     const usesDefaultsThenAndNow = specAtStartup.backups === undefined && spec.backups === undefined;
-    if (usesDefaultsThenAndNow) return { spec, addedNodes };
-    return { spec: { ...spec, backups: settings }, addedNodes };
+    if (usesDefaultsThenAndNow) return { spec, addedNodes, ...(removedNodes && { removedNodes }) };
+    return { spec: { ...spec, backups: settings }, addedNodes, ...(removedNodes && { removedNodes }) };
   }
 
   async *#readChunks(): SnapshotChunks {

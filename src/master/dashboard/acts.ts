@@ -1,14 +1,17 @@
 import { resolve } from "node:path";
 import { detectClusterKind, readClusterFile, signal } from "../../cluster/directory/index.ts";
 import {
+  actOnHollowNodes,
   type ClusterView,
   checkFault,
   checkPauseOrResume,
+  findHollowNodes,
   healMasters,
   type InjectedFault,
   injectFault,
   type MasterFault,
   type MemberView,
+  repairHollowNodes,
   restartMasters,
   startMasters,
   stopsWrites,
@@ -16,6 +19,7 @@ import {
 import { containerNodes, getNodeView } from "../../cluster/processes/index.ts";
 import { advise, nameClusterInHint } from "../../cluster/settings/index.ts";
 import type { MasterActionName } from "../../dashboard/server/feed/index.ts";
+import { isNodeVerb } from "../../faults/table/index.ts";
 import { killNode, restartNode, startNode } from "../../node/lifecycle/index.ts";
 import { runDetachedCli } from "./command.ts";
 import { ANSWER_LEAVES_MS } from "./limits.ts";
@@ -63,7 +67,7 @@ export async function actOn(dataDir: string, asked: Asked): Promise<void> {
       checkPauseOrResume(view, name, act);
       return send(member, "SIGCONT");
     case "heal": {
-      const unhealed = await healMasters(() => observeCluster(dataDir));
+      const unhealed = [...(await healMasters(() => observeCluster(dataDir))), ...(await repairHollowNodes(dataDir, view.file, "heal"))];
       if (unhealed.length > 0) throw new ActionRejectedError(`ended the injected faults of all masters but ${unhealed.join(", ")}`);
       return;
     }
@@ -122,9 +126,15 @@ function throwIfHarmful(dataDir: string, view: ClusterView, act: MasterActionNam
     );
 }
 
-/** The same for a node that runs containers. */
+/** The same for a node that runs containers, a hollow node or a zone. */
 export async function actOnNode(dataDir: string, { act, name }: Asked): Promise<void> {
   const file = readClusterFile(dataDir);
+  const hollowNodes = file && findHollowNodes(file, [name]);
+  if (file !== undefined && hollowNodes !== undefined) {
+    if (!isNodeVerb(act) && act !== "start" && act !== "resume" && act !== "heal")
+      throw new ActionRejectedError(`a hollow node can be killed, paused and cut off: ${act} is for masters`);
+    return void (await actOnHollowNodes({ dataDir, file }, hollowNodes, act));
+  }
   const node = file && containerNodes(dataDir, file.spec).find((one) => one.name === name);
   if (file === undefined || node === undefined) throw new ActionRejectedError(`no node named ${name} runs containers on this machine`);
   switch (act) {

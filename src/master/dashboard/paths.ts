@@ -21,6 +21,7 @@ import { applyFaultCommand, FAULT_COMMAND_USAGE, parseFaultCommand } from "./cli
 import { historyFrom } from "./history.ts";
 import { keyHistory, keyLevel, leasesIn } from "./keys.ts";
 import { createPulse, type PulseResult } from "./pulse.ts";
+import { createRaftStory } from "./quorum.ts";
 import { recordedStates } from "./recorded.ts";
 import { OWN_REQUESTS_PARAMETER } from "./requests.ts";
 
@@ -52,7 +53,7 @@ const READS: Readonly<Record<string, (at: PathParts, value: (name: string) => st
   "/trimast/why": ({ dataDir }, value) => whyPod(dataDir, kubeconfigPath(dataDir), value("namespace") || "default", value("pod")),
 };
 const MASTER = /^\/trimast\/masters\/([a-z0-9-]+)$/;
-const NODE = /^\/trimast\/nodes\/([a-z0-9.-]+)$/;
+const NODE = /^\/trimast\/nodes\/([\w.=-]+)$/;
 
 /**
  * What the dashboard shows and does that is no object of Kubernetes, as paths of the API: they pass its authentication, authorization
@@ -61,6 +62,7 @@ const NODE = /^\/trimast\/nodes\/([a-z0-9.-]+)$/;
 export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
   const states = new Map(Object.values(sources).map((source) => [source.path, source]));
   const pulse = createPulse(at.dataDir, at.name);
+  const readRaftStory = createRaftStory(at.dataDir);
   const read = (path: string, query: URLSearchParams): object | Promise<object> | undefined =>
     path === sources.requests.path && query.has(OWN_REQUESTS_PARAMETER)
       ? at.readOwnRequests()
@@ -68,7 +70,7 @@ export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
   return async (request, { path, query }) => {
     try {
       if (request.method === "GET") {
-        const found = await read(path, query);
+        const found = await (path === "/trimast/raft" ? readRaftStory() : read(path, query));
         return found && json(200, found);
       }
       if (request.method !== "POST") return undefined;

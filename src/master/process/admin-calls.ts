@@ -1,7 +1,9 @@
 import type { ControlRoutes, MasterStatus } from "../../cluster/control/index.ts";
+import { PutRequest } from "../../lib/wire/gen/etcd-rpc.ts";
 import { AdminService } from "../../lib/wire/gen/trimast-admin.ts";
 import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.ts";
-import { type MemberApi, type StoreMember, UpgradeRefused } from "../../store/etcd/member/index.ts";
+import { putResponseBytes, toPut } from "../../store/etcd/codec/index.ts";
+import { type MemberApi, type StoreMember, TRACE_FETCH_MS_MAX, UpgradeRefused } from "../../store/etcd/member/index.ts";
 import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.ts";
 import type { BackupFailed, BackupScheduler } from "../backups/index.ts";
 import type { Departure } from "./departure.ts";
@@ -97,6 +99,14 @@ function listAdminCalls(member: StoreMember, api: MemberApi, deps: AdminDependen
     { method: unary(AdminService.restart, asRoot(exitToRestart)) },
     { method: unary(AdminService.backUpForUpgrade, asRoot(backUp)) },
     { method: finishUpgradeMethod(member, api, deps) },
+    {
+      route: { "GET /raft": () => member.history.report() },
+      method: unary(
+        AdminService.raft,
+        asRoot(() => ({ json: JSON.stringify(member.history.report()) })),
+      ),
+    },
+    { method: tracePutMethod(member, api) },
   ];
 }
 
@@ -120,4 +130,29 @@ function finishUpgradeMethod(member: StoreMember, api: MemberApi, { status }: Ad
     const { cluster: clusterVersion, newest: newestVersion, blockers } = member.versions;
     return { clusterVersion, newestVersion, raised, blockers: [...blockers], kubernetes, kubernetesIsBehind };
   });
+}
+
+const TIMEOUTS: readonly string[] = ["timeout", "timeoutLeaderFail", "timeoutConnectionLost"];
+
+/** The put is checked and applied like any other. It ends somewhat before the caller's deadline, so that its trace still arrives. */
+function tracePutMethod(member: StoreMember, api: MemberApi): RpcMethod {
+  return unary(AdminService.tracePut, async (context, { put }) => {
+    const request = toPut(decodePut(put));
+    const { deadlineMonotonicMs: deadlineMs = Number.POSITIVE_INFINITY } = context;
+    const marginMs = Math.min(2 * TRACE_FETCH_MS_MAX, (deadlineMs - member.nowMs()) / 2);
+    const putContext = { ...context, deadlineMonotonicMs: deadlineMs - marginMs };
+    const { outcome, trace } = await member.traces.follow(request, () => api.put(putContext, request));
+    const traceJson = JSON.stringify(trace);
+    if (outcome.status === "fulfilled") return { put: putResponseBytes(outcome.value), traceJson };
+    if (outcome.reason instanceof EtcdError && TIMEOUTS.includes(outcome.reason.code)) return { error: outcome.reason.message, traceJson };
+    throw outcome.reason;
+  });
+}
+
+function decodePut(bytes: Uint8Array): PutRequest {
+  try {
+    return PutRequest.from(bytes);
+  } catch {
+    throw new RpcError(GRPC.invalidArgument, "the put is not a valid PutRequest");
+  }
 }

@@ -12,6 +12,7 @@ export {
   type VolumeFolder,
   volumeFolder,
 } from "./claims/index.ts";
+export { NodeFaultRefused } from "./hollow/faults.ts";
 export { NODES_MAX } from "./hollow/limits.ts";
 export { type HollowNodeSpec, hollowNode } from "./hollow/node.ts";
 export { HollowNodes, type HollowOptions } from "./hollow/nodes.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { serveControl } from "../../cluster/control/index.ts";
+import { type ControlRoutes, serveControl } from "../../cluster/control/index.ts";
 import { watchForDirectoryRemoval } from "../../cluster/directory/index.ts";
 import {
   closeStrayDescriptors,
@@ -18,11 +18,11 @@ import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.ts";
 import type { OwnNodeArguments } from "./own-node.ts";
 
 /** Resolves or calls `ready` when the component works; it goes on until its process is ended. */
-type Start = (args: never, ready: () => void) => Promise<void>;
+type Start = (args: never, ready: () => void, addRoutes: (routes: ControlRoutes) => void) => Promise<void>;
 
 /** How the components of `COMPONENTS` start that have processes of their own. Each process loads one of them. */
 const STARTS: Readonly<Record<ChildProcessComponent, Start>> = {
-  "hollow nodes": async (args: NodesArguments, ready) => (await import("./index.ts")).runNodes(args, ready),
+  "hollow nodes": async (args: NodesArguments, ready, addRoutes) => (await import("./index.ts")).runNodes(args, ready, addRoutes),
   "container node": startNode,
 };
 const OWN_NODE_FOLDER = "node";
@@ -50,11 +50,12 @@ async function run(file: string): Promise<void> {
   const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
   // A rootless node runs this program again inside its namespaces. Only the outer process is recorded.
   if (args.isSupervised && heldNetwork() === undefined) exitUnlessRecorded();
-  if (args.socket !== undefined) await serveControl(args.socket, { "GET /ping": () => ({ pid: process.pid }) });
+  const routes: ControlRoutes = { "GET /ping": () => ({ pid: process.pid }) };
+  if (args.socket !== undefined) await serveControl(args.socket, routes);
   // Use SIGTERM, as `down` does, so that a node shuts its pods down before it exits.
   watchForDirectoryRemoval(dirname(dirname(file)), () => process.kill(process.pid, "SIGTERM"));
   const ready = (): void => tell({ kind: "ready" });
-  await STARTS[args.component](args as never, ready);
+  await STARTS[args.component](args as never, ready, (more) => Object.assign(routes, more));
   ready();
 }
 

@@ -1,5 +1,6 @@
+import type { ControlRoutes, NamesRequest, NodesRequest } from "../../cluster/control/index.ts";
 import type { NodeGroup } from "../../cluster/directory/index.ts";
-import type { NodesArguments } from "../../cluster/processes/index.ts";
+import { listNodeNumbers, type NodesArguments } from "../../cluster/processes/index.ts";
 import { VERSION } from "../../cluster/settings/index.ts";
 import { componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.ts";
 import { KUBERNETES_VERSION } from "../../kube/meta/index.ts";
@@ -46,7 +47,11 @@ export function stagesOf(group: Pick<NodeGroup, "stages">): { readonly stages: r
 }
 
 /** The body of a process that carries hollow nodes: it registers them, calls `ready`, and keeps them until it is told to stop. */
-export async function runNodes(args: NodesArguments, ready: () => void = () => {}): Promise<void> {
+export async function runNodes(
+  args: NodesArguments,
+  ready: () => void = () => {},
+  addRoutes: (routes: ControlRoutes) => void = () => {},
+): Promise<void> {
   const at = endpointOf(args);
   const clock = createNodeClock();
   const log = createNodeLog({});
@@ -64,7 +69,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
     clock,
     random: createNodeRandom(),
     log,
-    nodes: Array.from({ length: args.count }, (_, i) => hollowNode(`node-${args.first + i}`, args.first + i - 1)),
+    nodes: listNodeNumbers(args).map((number) => hollowNode(`node-${number}`, number - 1, args)),
     stages,
     heartbeatFactor: args.heartbeatFactor,
     version: KUBERNETES_VERSION,
@@ -73,6 +78,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
     host: at.name,
   });
   carried = nodes;
+  addRoutes(createFaultRoutes(nodes));
   let metrics: MetricsServer | undefined;
   let surroundings: Surroundings | undefined;
   const stop = (): void => {
@@ -86,7 +92,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   nodes.start();
   await nodes.registered();
   log.info("hollow nodes registered", { first: args.first, count: args.count, port: endpoint?.port ?? 0 });
-  const names = Array.from({ length: args.count }, (_, i) => `node-${args.first + i}`);
+  const names = listNodeNumbers(args).map((number) => `node-${number}`);
   const onCaChanged = (ca: string): void => {
     endpoint?.trust(ca);
     // The metrics server reloads the front proxy's CA by itself.
@@ -105,10 +111,26 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   ready();
   // After `ready`, because the process that started this one waits for the nodes.
   surroundings = await surroundHollow({ client, clock, random: createNodeRandom(), log }, (name) => nodes.has(name));
-  metrics = await serveUsage(args.kubeconfig, { ...at, pods: () => nodes.bound() }, masters.servers);
+  metrics = await serveUsage(
+    args.kubeconfig,
+    { ...at, pods: () => nodes.bound().filter(({ spec }) => nodes.faultOf(spec.nodeName ?? "") === undefined) },
+    masters.servers,
+  );
   if (access.ca !== undefined) onCaChanged(access.ca);
 }
 const STOP_MS_MAX = 2_000;
+
+const createFaultRoutes = (nodes: HollowNodes): ControlRoutes => ({
+  "GET /nodes": () => nodes.listFailed(),
+  "POST /nodes": (body) => {
+    const { names, action, ...options } = body as NodesRequest;
+    return nodes.act(names, action, options);
+  },
+  "POST /nodes/forget": (body) => {
+    for (const name of (body as NamesRequest).names) nodes.forget(name);
+    return {};
+  },
+});
 
 /** One endpoint for all nodes of this process; none without the cluster's authority, which authenticates its clients. */
 async function serveEndpoint(
@@ -120,7 +142,11 @@ async function serveEndpoint(
   if (ca === undefined) return undefined;
   const own = selfSigned({ commonName: at.name, dnsNames: ["localhost"], ips: [at.host], usages: ["server"] });
   const runtime = hollowRuntime(
-    { pod: (namespace, name) => nodes()?.pod(namespace, name), pods: () => nodes()?.pods() ?? [] },
+    {
+      pod: (namespace, name) => nodes()?.pod(namespace, name),
+      pods: () => nodes()?.pods() ?? [],
+      faultOf: (name) => nodes()?.faultOf(name),
+    },
     createNodeClock(),
   );
   const tls = { key: own.keyPem, cert: own.certPem, ca };

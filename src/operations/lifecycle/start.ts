@@ -10,7 +10,15 @@ import {
   throwIfDataLost,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.ts";
-import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, restoreSupervisor, startMasters } from "../../cluster/members/index.ts";
+import {
+  type ClusterView,
+  findLinkProblems,
+  hasQuorum,
+  pollUntil,
+  repairHollowNodes,
+  restoreSupervisor,
+  startMasters,
+} from "../../cluster/members/index.ts";
 import { ProcessStartTimeoutError, processPlans, startComponent } from "../../cluster/processes/index.ts";
 import { OperationError, type Report, type Warning } from "../base/index.ts";
 import {
@@ -83,6 +91,7 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
     started.add(...nodeProcessNames);
   } else if (await hasQuorumOnceConnected(dataDir, report)) {
     // With --all, the nodes and other components are started too, but they cannot become ready without a quorum.
+    await repairHollowNodes(dataDir, file, "start");
     await startStoppedComponents(dataDir, started, report);
   }
 

@@ -2,6 +2,7 @@ export { type Failover, measureFailover } from "./failover.ts";
 export { existingKubeconfig } from "./kubeconfig.ts";
 export { openMasterLogs } from "./logs.ts";
 export { parseMasterNames, requireMasterName } from "./names.ts";
+export { openRaftReports } from "./raft.ts";
 export { exitedAfterStartError, StartedProcesses } from "./started.ts";
 export {
   copiedDirectoryError,

@@ -1,7 +1,14 @@
-import { isNetworkedCluster, readMachineFile } from "../../cluster/directory/index.ts";
-import { type ClusterView, hasQuorum, type MemberView } from "../../cluster/members/index.ts";
+import { controlPost } from "../../cluster/control/index.ts";
+import {
+  type ClusterFile,
+  controlSocketPath,
+  isNetworkedCluster,
+  listLiveProcesses,
+  readMachineFile,
+} from "../../cluster/directory/index.ts";
+import { type ClusterView, hasQuorum, listHollowNodes, type MemberView, observeFailedNodes } from "../../cluster/members/index.ts";
 import { retryStoreRequest } from "../../cluster/membership/index.ts";
-import { containerNodes, nodeGroupsOf } from "../../cluster/processes/index.ts";
+import { containerNodes, endProcesses, recordRemovedNode } from "../../cluster/processes/index.ts";
 import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.ts";
 import { deleteByName, type HttpsOptions } from "../../kube/client/index.ts";
 import { nearest } from "../../lib/base/index.ts";
@@ -13,7 +20,7 @@ import { Catalog } from "../../node/registry/catalog/index.ts";
 import { OperationError, type Report, type Warning } from "../base/index.ts";
 import { isNodeReady, waitForVoters } from "../machine/index.ts";
 import { findAdminClientOptions } from "../observe/api/index.ts";
-import { observeWholeCluster } from "../observe/index.ts";
+import { observeWholeCluster, requireClusterFile } from "../observe/index.ts";
 import { removeMember, throwIfQuorumWouldBeLost, withStoreClients } from "./membership.ts";
 
 // Removes a machine from the cluster. The command also accepts the name of an "old master". After `trimast recover` has replaced a
@@ -34,7 +41,7 @@ export type RemoveEvent =
   /** After a master has left, the others promote or demote themselves to keep the number of voters odd. `view` is the state afterwards. */
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
 
-export type RemovedMachineKind = "thisMachine" | "otherMachine" | "oldMaster";
+export type RemovedMachineKind = "thisMachine" | "otherMachine" | "oldMaster" | "hollowNode";
 
 interface RemovalContext extends RemoveOptions {
   readonly view: ClusterView;
@@ -55,6 +62,7 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
   const { dataDir, name } = options;
   const view = await observeWholeCluster(dataDir);
   checkClusterAllowsRemoval(dataDir, view, name);
+  if (isHollowNode(view.file, name)) return removeHollowNode(options, view, report);
   const master = view.members.find((m) => m.state !== "removed" && hasNameOrAddress(m, name));
   if (master !== undefined) throwIfQuorumWouldBeLost(view, master);
 
@@ -80,6 +88,30 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
   if (readMachineFile(dataDir)?.name === name) return "thisMachine";
   if (master !== undefined) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
   return "otherMachine";
+}
+
+const numberOf = (name: string): number => Number(/^node-([1-9]\d*)$/.exec(name)?.[1]);
+/** A node that is recorded as removed counts too, so that an interrupted removal can be repeated. */
+const isHollowNode = (file: ClusterFile, name: string): boolean =>
+  listHollowNodes(file).some((node) => node.name === name) || file.removedNodes?.includes(numberOf(name)) === true;
+
+/** Drains the node if it can still end its pods, ends its simulation, and deletes its Node. */
+async function removeHollowNode(options: RemoveOptions, view: ClusterView, report: Report<RemoveEvent>): Promise<"hollowNode"> {
+  const { dataDir, name } = options;
+  const admin = await findAdminClientOptions(dataDir, view.members);
+  const number = numberOf(name);
+  const process = listLiveProcesses(view.file).find(({ first = 0, count = 0 }) => number >= first && number < first + count);
+  const { failed } = await observeFailedNodes(dataDir, view.file);
+  const isSimulated = process !== undefined && !view.file.removedNodes?.includes(number);
+  if (isSimulated && !failed.some((node) => node.name === name)) await drain({ ...options, admin }, report);
+  recordRemovedNode(dataDir, number);
+  if (process !== undefined) {
+    const hasOthers = listHollowNodes(requireClusterFile(dataDir)).some(({ processName }) => processName === process.name);
+    await (hasOthers ? controlPost(controlSocketPath(dataDir, process.name), "/nodes/forget", { names: [name] }) : endProcesses([process]));
+  }
+  await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));
+  report({ kind: "nodeDeleted", name });
+  return "hollowNode";
 }
 
 function hasNameOrAddress({ name, peerUrl }: MemberView, nameOrAddress: string): boolean {
@@ -117,11 +149,10 @@ async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>):
   report({ kind: "nodeDeleted", name });
 }
 
-/** Lists the names of the masters and nodes that `trimast up` starts on this machine. */
+/** Lists the names of the masters and container nodes that `trimast up` starts on this machine. */
 function namesStartedByUp(dataDir: string, { file, members }: ClusterView): readonly string[] {
   const containerNodeNames = containerNodes(dataDir, file.spec).map(({ name }) => name);
-  const simulatedNodeNames = nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`));
-  return [...members.map(({ name }) => name), ...containerNodeNames, ...simulatedNodeNames];
+  return [...members.map(({ name }) => name), ...containerNodeNames];
 }
 
 function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: string): void {
@@ -159,7 +190,7 @@ function unknownMachineError(name: string, knownNames: readonly string[]): Opera
   );
 }
 
-async function drain({ admin, name, force }: RemovalContext, report: Report<RemoveEvent>): Promise<void> {
+async function drain({ admin, name, force }: Pick<RemovalContext, "admin" | "name" | "force">, report: Report<RemoveEvent>): Promise<void> {
   const drainFailure = await drainNode(admin, name);
   if (drainFailure === undefined) return report({ kind: "drained", name });
   if (!force)

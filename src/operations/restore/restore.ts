@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
+  type ClusterFile,
   hasRemoteMasters,
-  type NodeGroup,
   pkiDirectory,
   readStartRecord,
   schedulerCopyPath,
@@ -10,6 +10,7 @@ import {
   writeStartRecord,
 } from "../../cluster/directory/index.ts";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { listHollowNodes } from "../../cluster/members/index.ts";
 import { withoutApi } from "../../cluster/processes/index.ts";
 import type { ClusterSpec } from "../../cluster/settings/index.ts";
 import { omitUndefined } from "../../lib/base/index.ts";
@@ -155,7 +156,7 @@ function writeCluster<Member extends RestoredMember>(
     // Record that each member has data, as its first startup would, so that a later loss of that data is detected.
     for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
 
-    const hollowNodes = addedNodeGroups(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
+    const hollowNodes = listHollowNodes({ spec, ...nodeChangesOf(prepared) }).length;
     return { members, spec, hollowNodes, sourcePath: keysSource?.path, hasKeys: hasKeys(dataDir), volumes, warnings };
   });
 }
@@ -168,9 +169,11 @@ function replacedClusterId(spec: ClusterSpec, { dataDir, member }: RestoreDestin
   return spec.masters.map((m) => readStartRecord(join(dataDir, m.name))?.clusterId).find((id) => id !== undefined);
 }
 
-/** Returns the groups of simulated nodes that were added after the cluster was created. */
-const addedNodeGroups = ({ existingCluster, keysSource }: PreparedRestore): readonly NodeGroup[] =>
-  (existingCluster ?? keysSource?.backup)?.addedNodes ?? [];
+/** Returns the simulated nodes that were added or removed after the cluster was created. */
+function nodeChangesOf({ existingCluster, keysSource }: PreparedRestore): Pick<ClusterFile, "addedNodes" | "removedNodes"> {
+  const { addedNodes = [], removedNodes } = existingCluster ?? keysSource?.backup ?? {};
+  return { addedNodes, ...(removedNodes && { removedNodes }) };
+}
 
 const hasKeys = (dataDir: string): boolean => ["ca.crt", "ca.key", "sa.key"].every((name) => existsSync(join(pkiDirectory(dataDir), name)));
 
@@ -181,7 +184,7 @@ function saveSettings(dataDir: string, prepared: PreparedRestore): void {
   const metadata = {
     origin,
     provenance,
-    addedNodes: addedNodeGroups(prepared),
+    ...nodeChangesOf(prepared),
     ...omitUndefined({ startedBy: existingCluster?.startedBy, spareMasters: existingCluster?.spareMasters }),
   };
   // The top-level `masters` field lists running processes, and none has been started yet.

@@ -9,6 +9,7 @@ import {
   throwIfDataLost,
   throwIfRestoreUnfinished,
   type Unlock,
+  updateClusterFile,
   withCommandLock,
 } from "../../cluster/directory/index.ts";
 import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
@@ -79,6 +80,7 @@ async function warnOfSettings({ dataDir, spec, warnings }: UpPlan, { report }: U
 
 /** --nodes says how many there are: scripts that add others after each start must not find those of the last time too. */
 function onlyThese({ dataDir, spec }: UpPlan, { report }: UpOptions): void {
+  if (readClusterFile(dataDir)?.removedNodes !== undefined) updateClusterFile(dataDir, (file) => file && { ...file, removedNodes: [] });
   for (const group of forgetNodeGroups(dataDir))
     report({ kind: "warning", text: `${formatNodeRange(group)} do not come back: --nodes ${spec.nodes ?? 0} names all that start` });
 }

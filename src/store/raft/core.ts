@@ -1,5 +1,5 @@
 import { check, type Index, NO_MEMBER, unreachable, verify } from "../../lib/base/index.ts";
-import { electorateOf, onConnectionLost } from "./election.ts";
+import { electorateOf, onLeaderGone } from "./election.ts";
 import { clearReachedFloor } from "./floor.ts";
 import { onSnapshotInstalled } from "./follower.ts";
 import { checkConfig } from "./limits.ts";
@@ -20,7 +20,7 @@ import {
   sendHeartbeats,
   tryHandOver,
 } from "./replication.ts";
-import { becomeFollower, resetRandomizedElectionTimeout, retryDelay } from "./roles.ts";
+import { resetRandomizedElectionTimeout, retryDelay, stepDown } from "./roles.ts";
 import { type Faults, isAlone, isVoter, type Leading, mayApply, type State } from "./state.ts";
 import { runTimers, ticksUntilDeadline } from "./timers.ts";
 import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftStatus, Role } from "./types.ts";
@@ -64,7 +64,7 @@ import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftSt
  * - `apply` is committed, in order, and durable here too: a checkpoint of the applied state can never run ahead of the log.
  * - `reads` may be served once `applied` has reached their index; `readsRefused` may be tried again with a new number.
  * - A removed leader keeps leading until a majority of the others knows of its removal: stop it when its role is follower.
- * - `status` when role, term or leader changed.
+ * - `status` when role, term or leader changed. `decisions` say why (decisions.ts), and need not be acted on.
  *
  * A step's effects result from all of its events together: carry out all of them.
  */
@@ -187,13 +187,13 @@ function on(s: State, event: RaftEvent): void {
       s.isDiskStalled = event.isStalled;
       return;
     case "connectionLost":
-      onConnectionLost(s, event.peer);
+      onLeaderGone(s, event.peer, "connectionClosed");
       withPeer(s, event.peer, (peer) => Object.assign(peer, { pace: paceOf(s.config) }));
       return withPeer(s, event.peer, onPeerUnreachable);
     case "unreachable":
       return withPeer(s, event.peer, onPeerUnreachable);
     case "snapshotSent":
-      return withPeer(s, event.peer, (peer) => onSnapshotSent(peer, event.outcome));
+      return withPeer(s, event.peer, (peer) => onSnapshotSent(s, peer, event.outcome));
     default:
       return unreachable(event);
   }
@@ -230,7 +230,7 @@ function finishLeading(s: State, leading: Leading): void {
   tryLeave(s, leading);
   if (s.role !== leading) return;
   // The handover did not succeed in time.
-  if (s.isStateLost && leading.transfer === null) return becomeFollower(s, { term: s.term, leader: NO_MEMBER });
+  if (s.isStateLost && leading.transfer === null) return stepDown(s, "stateLost");
   proposeHeld(s, leading);
   sendAppends(s, leading);
   tryHandOver(s, leading);

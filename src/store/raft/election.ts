@@ -1,4 +1,5 @@
 import { check, index, type MemberId, NO_BYTES, NO_MEMBER, type Term, term } from "../../lib/base/index.ts";
+import type { LeaderLossReason, VoteRefusalReason } from "./decisions.ts";
 import { floorObjection, hasWholeTerm } from "./floor.ts";
 import { ELECTION_BACKOFF_MAX } from "./limits.ts";
 import { changed } from "./membership.ts";
@@ -41,6 +42,7 @@ export function mayCampaign(s: State): boolean {
 
 /** Called when the election timeout expires, the leader's connection closed, or an election got no answer. */
 export function startCampaign(s: State): void {
+  if (s.leader !== NO_MEMBER) s.out.report({ kind: "leaderLost", term: s.term, leader: s.leader, reason: "timeout" });
   if (s.role.kind === "candidate") s.lostElections = Math.min(s.lostElections + 1, ELECTION_BACKOFF_MAX);
   if (mayCampaign(s)) return askPreVotes(s);
   becomeFollower(s, { term: s.term, leader: NO_MEMBER });
@@ -54,6 +56,7 @@ function askPreVotes(s: State): void {
   becomeFollower(s, { term: s.term, leader: NO_MEMBER });
   s.role = { kind: "preCandidate", votes: ownVote(s), election };
   s.campaignAt = s.now + retryDelay(s, 0);
+  reportCampaign(s, { term: s.term + 1, preVote: true, isTransfer: false });
   if (countVotes(s)) return;
   for (const to of participants(s)) if (to !== s.id) s.out.send(voteRequest(s, to, { preVote: true, transfer: false }));
 }
@@ -64,10 +67,27 @@ export function campaign(s: State, options: { readonly transfer: boolean }): voi
   castVote(s, s.id);
   s.role = { kind: "candidate", votes: ownVote(s) };
   s.campaignAt = s.now + retryDelay(s, s.lostElections);
+  reportCampaign(s, { term: s.term, preVote: false, isTransfer: options.transfer });
   if (countVotes(s)) return;
   for (const to of participants(s)) {
     if (to !== s.id) s.out.sendAfterPersist(voteRequest(s, to, { preVote: false, transfer: options.transfer }));
   }
+}
+
+function reportCampaign(s: State, request: { readonly term: number; readonly preVote: boolean; readonly isTransfer: boolean }): void {
+  s.out.report({ kind: "campaign", ...request, lastTerm: s.log.lastTerm, lastIndex: s.log.last });
+}
+
+export function reportRefusal(s: State, m: VoteRequest, reason: VoteRefusalReason, other: MemberId = NO_MEMBER): void {
+  s.out.report({ kind: "voteRefused", term: m.term, preVote: m.preVote, candidate: m.from, reason, ...(other !== NO_MEMBER && { other }) });
+}
+
+function reportBallot(s: State, m: VoteRequest, ballot: Ballot, { isFree }: { readonly isFree: boolean }): void {
+  if (ballot !== false)
+    s.out.report({ kind: "voteGranted", term: m.term, preVote: m.preVote, candidate: m.from, hasObjection: ballot !== true });
+  else if (isFree) reportRefusal(s, m, m.lastTerm < s.log.lastTerm ? "olderLog" : "shorterLog");
+  else if (s.leader !== NO_MEMBER) reportRefusal(s, m, "hasLeader", s.leader);
+  else reportRefusal(s, m, "alreadyVoted", s.vote);
 }
 
 /** A candidate below its floor cannot vouch for its own log: it needs a majority of the others. */
@@ -99,6 +119,7 @@ function judgeLog(s: State, m: VoteRequest): Ballot {
 export function onVoteRequest(s: State, m: VoteRequest): void {
   const free = s.vote === m.from || (s.vote === NO_MEMBER && s.leader === NO_MEMBER) || (m.preVote && m.term > s.term);
   const ballot = free && judgeLog(s, m);
+  reportBallot(s, m, ballot, { isFree: free });
   if (m.preVote) return answerPreVote(s, m, ballot);
   // A vote with an objection may count, so it also uses up this term's vote.
   if (ballot === true || (ballot !== false && s.faults.objectionKeepsVote !== true)) castVote(s, m.from);
@@ -202,6 +223,7 @@ function becomeLeader(s: State): void {
   const opened = index(log.last + 1);
   const peers = new Map<MemberId, Peer>();
   for (const id of othersOf(s)) peers.set(id, newPeer(s.config, id, log.last, Number.NEGATIVE_INFINITY));
+  s.out.report({ kind: "won", term: s.term, voters: [...s.role.votes].flatMap(([id, ballot]) => (ballot === false ? [] : id)) });
   setLeader(s, s.id);
   s.campaignAt = Number.POSITIVE_INFINITY;
   s.role = {
@@ -237,8 +259,9 @@ function othersOf(s: State): readonly MemberId[] {
  * campaign one after the other, by id, so that two do not split the vote. With lease reads nothing is done: the leader may be alive and
  * still serving reads.
  */
-export function onConnectionLost(s: State, peer: MemberId): void {
+export function onLeaderGone(s: State, peer: MemberId, reason: LeaderLossReason): void {
   if (s.config.leaseReads || s.leader !== peer || s.role.kind !== "follower") return;
+  s.out.report({ kind: "leaderLost", term: s.term, leader: peer, reason });
   setLeader(s, NO_MEMBER);
   const survivors = s.membership.voters.filter((id) => id !== peer);
   const rank = survivors.indexOf(s.id);

@@ -58,7 +58,10 @@ function take(s: State, m: Append, entries: readonly Entry[]): void {
       if (at <= log.committed) s.out.contradicted = at;
       // Every leader has all committed entries, and none replaces an entry that it sent in its own term: ignore this message.
       if (at <= log.committed || (at <= s.verified && at <= log.last)) return;
-      if (at <= log.last) log.truncate(at);
+      if (at <= log.last) {
+        reportDiscarded(s, at, { bySnapshot: false });
+        log.truncate(at);
+      }
       appendFrom(s, entries, different);
     }
   }
@@ -68,6 +71,10 @@ function take(s: State, m: Append, entries: readonly Entry[]): void {
   // The append only carried a commit index for entries that we acknowledged before: an answer would carry nothing new.
   if (entries.length === 0 && commitAdvanced && alreadyVerified) return;
   acknowledge(s, last);
+}
+
+function reportDiscarded({ log, out, term }: State, firstIndex: number, { bySnapshot }: { readonly bySnapshot: boolean }): void {
+  if (firstIndex <= log.last) out.report({ kind: "discarded", term, firstIndex, lastIndex: log.last, lastTerm: log.lastTerm, bySnapshot });
 }
 
 /** Position of the first entry that our log lacks or holds with another term; `entries.length` if there is none. */
@@ -149,6 +156,7 @@ export function onSnapshot(s: State, m: SnapshotMessage): void {
     return acknowledgeSnapshot(s, snapshot.index);
   }
   if (s.role.kind !== "follower") becomeFollower(s, { term: s.term, leader: s.leader });
+  reportDiscarded(s, log.committed + 1, { bySnapshot: true });
   log.reset(snapshot);
   s.verified = snapshot.index;
   beginInstall(s, snapshot, { keepsLog: false });
@@ -176,6 +184,7 @@ function acknowledgeSnapshot(s: State, match: Index): void {
 export function onSnapshotInstalled(s: State, snapshot: SnapshotMeta): void {
   if (s.installing === null || s.installing.index !== snapshot.index) return;
   s.installing = null;
+  s.out.report({ kind: "snapshotInstalled", term: s.term, lastIndex: snapshot.index });
   // After a restart, the host's commit index is at least the snapshot's.
   s.written = { ...s.written, commit: snapshot.index };
   acknowledgeSnapshot(s, snapshot.index);

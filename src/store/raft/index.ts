@@ -1,6 +1,7 @@
 import { createCore } from "./core.ts";
 import type { Raft, RaftConfig, RaftStart } from "./types.ts";
 
+export type { Decision, LeaderLossReason, StepDownReason, VoteRefusalReason } from "./decisions.ts";
 export { raiseFloor, reaches, UNKNOWN_INDEX } from "./floor.ts";
 export { DEFAULT_RAFT_LIMITS } from "./limits.ts";
 export { type Ballot, decideElection } from "./quorum.ts";

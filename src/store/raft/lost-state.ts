@@ -1,6 +1,6 @@
-import { type Index, index, NO_MEMBER, term } from "../../lib/base/index.ts";
+import { type Index, index, term } from "../../lib/base/index.ts";
 import { bestTransferee } from "./replication.ts";
-import { becomeFollower } from "./roles.ts";
+import { stepDown } from "./roles.ts";
 import type { State } from "./state.ts";
 
 /**
@@ -16,7 +16,8 @@ export function onStateLost(state: State): void {
   state.isStateLost = true;
   if (state.role.kind === "follower") return;
   const transferee = state.role.kind === "leader" ? bestTransferee(state, state.role) : undefined;
-  if (state.role.kind !== "leader" || transferee === undefined) return becomeFollower(state, { term: state.term, leader: NO_MEMBER });
+  if (state.role.kind !== "leader" || transferee === undefined) return stepDown(state, "stateLost");
+  state.out.report({ kind: "transferBegan", term: state.term, peer: transferee.id });
   state.role.transfer = { to: transferee.id, endsAt: state.now + state.config.electionTicks, sent: false };
 }
 

@@ -3,7 +3,7 @@ import { newPeer } from "./progress.ts";
 import { majority } from "./quorum.ts";
 import { confirmRounds } from "./reads.ts";
 import { advanceCommit, bestTransferee, sendTimeoutNow } from "./replication.ts";
-import { becomeFollower } from "./roles.ts";
+import { becomeFollower, stepDown } from "./roles.ts";
 import { isVoter, type Leading, type State } from "./state.ts";
 import type { Membership, MembershipChange } from "./types.ts";
 
@@ -43,7 +43,11 @@ export function onCommitPersisted(s: State, commit: Index): void {
 export function onMembershipApplied(s: State, at: Index, change: MembershipChange | null): void {
   // This entry is older than the snapshot that was installed meanwhile, which already contains the change.
   if (at <= s.log.base) return;
-  if (change !== null) s.membership = changed(s.membership, change);
+  if (change !== null) {
+    s.membership = changed(s.membership, change);
+    // The entry's own term is the same on every member, even on one that applies it much later.
+    s.out.report({ kind: "membersChanged", term: s.log.termAt(at) ?? s.term, change: change.kind, peer: change.member });
+  }
   if (s.role.kind === "leader") lead(s, s.role, at);
   else if (s.role.kind !== "follower" && !isVoter(s, s.id)) becomeFollower(s, { term: s.term, leader: NO_MEMBER });
 }
@@ -86,5 +90,5 @@ export function tryLeave(s: State, leading: Leading): void {
 function resign(s: State, leading: Leading): void {
   const heir = bestTransferee(s, leading);
   if (heir !== undefined && heir.progress.match >= s.log.committed) sendTimeoutNow(s, heir.id);
-  becomeFollower(s, { term: s.term, leader: NO_MEMBER });
+  stepDown(s, "removed");
 }

@@ -1,4 +1,5 @@
 import type { Index, MemberId, Term } from "../../lib/base/index.ts";
+import type { Decision } from "./decisions.ts";
 import type { Effects, Message, Proposal, ProposalRefusal, SnapshotMeta } from "./types.ts";
 
 type Persist = Effects["persist"];
@@ -16,6 +17,7 @@ export class Outbox {
   #readsRefused: number[] = [];
   #snapshots: MemberId[] = [];
   #refused: Refused[] = [];
+  #decisions: Decision[] = [];
   #install: SnapshotMeta | null = null;
   #keepsLog = false;
   /** A committed index at which the leader has a different entry, or 0 for none. */
@@ -43,6 +45,9 @@ export class Outbox {
   sendSnapshot(to: MemberId): void {
     this.#snapshots.push(to);
   }
+  report(decision: Decision): void {
+    this.#decisions.push(decision);
+  }
   install(snapshot: SnapshotMeta, options: { readonly keepsLog: boolean }): void {
     this.#install = snapshot;
     this.#keepsLog = options.keepsLog;
@@ -68,7 +73,8 @@ export class Outbox {
     if (this.#snapshots.length > 0) this.#snapshots = [];
     if (this.#refused.length > 0) this.#refused = [];
     this.#install = null;
-    return this.#keepsLog || this.contradicted > 0 ? this.#withRareEffects(effects) : effects;
+    const all = this.#keepsLog || this.contradicted > 0 ? this.#withRareEffects(effects) : effects;
+    return this.#decisions.length === 0 ? all : { ...all, decisions: this.#decisions.splice(0) };
   }
 
   #withRareEffects(effects: Effects): Effects {

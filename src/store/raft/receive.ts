@@ -1,5 +1,5 @@
 import { type MemberId, NO_MEMBER, unreachable } from "../../lib/base/index.ts";
-import { inLease, onConnectionLost, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.ts";
+import { inLease, onLeaderGone, onTimeoutNow, onVoteAnswer, onVoteRequest, reportRefusal } from "./election.ts";
 import { onFloorIndexResponse } from "./floor.ts";
 import { onAppend, onHeartbeat, onSnapshot } from "./follower.ts";
 import { FLOOR_CONTEXT_MIN, TERM_MAX } from "./limits.ts";
@@ -17,7 +17,8 @@ export function receive(s: State, m: Message): void {
   // The only message with our own id as its sender is a snapshot: the host passes it when the data is complete.
   if (m.from === s.id && m.kind !== "snapshot") return;
   if (m.term < s.term) return answerStale(s, m);
-  if (m.kind === "vote" && m.term > s.term && inLease(s, m)) return;
+  if (m.kind === "vote" && m.term > s.term && inLease(s, m))
+    return reportRefusal(s, m, s.leader === NO_MEMBER ? "justStarted" : "hasLeader", s.leader);
   if (m.term > s.term && raisesTerm(m)) becomeFollower(s, { term: m.term, leader: fromLeader(m) ? m.from : NO_MEMBER });
   dispatch(s, m);
 }
@@ -37,6 +38,7 @@ function answerStale(s: State, m: Message): void {
     case "heartbeat":
       return s.out.send({ kind: "heartbeatAnswer", from: s.id, to: m.from, term: s.term, round: 0 });
     case "vote":
+      reportRefusal(s, m, "staleTerm");
       return s.out.send({ kind: "voteAnswer", from: s.id, to: m.from, term: s.term, preVote: m.preVote, granted: false });
     case "readIndex":
       return refuseForwarded(s, m.from, m.context);
@@ -54,7 +56,7 @@ function dispatch(s: State, m: Message): void {
     case "append":
       return onAppend(s, m);
     case "heartbeat":
-      return m.isLast === true ? onConnectionLost(s, m.from) : onHeartbeat(s, m);
+      return m.isLast === true ? onLeaderGone(s, m.from, "leaderSteppedDown") : onHeartbeat(s, m);
     case "snapshot":
       return onSnapshot(s, m);
     case "timeoutNow":
@@ -101,5 +103,6 @@ function answerToLeader(s: State, leading: Leading, m: Answer, peer: Peer | unde
 export function onTransfer(s: State, { to, isEager = false }: { readonly to: MemberId; readonly isEager?: boolean }): void {
   if (s.role.kind !== "leader" || to === s.id || !s.membership.voters.includes(to)) return;
   if (s.role.transfer?.to === to) return;
+  s.out.report({ kind: "transferBegan", term: s.term, peer: to });
   s.role.transfer = { to, endsAt: s.now + s.config.electionTicks, sent: false, isEager };
 }

@@ -177,8 +177,9 @@ export function onPeerUnreachable(peer: Peer): void {
   peer.progress = onUnreachable(peer.progress);
 }
 
-export function onSnapshotSent(peer: Peer, outcome: "received" | "failed"): void {
+export function onSnapshotSent(s: State, peer: Peer, outcome: "received" | "failed"): void {
   const { progress } = peer;
+  s.out.report({ kind: outcome === "received" ? "snapshotSent" : "snapshotFailed", term: s.term, peer: peer.id });
   if (progress.kind !== "snapshot") return;
   const { match, pending } = progress;
   if (outcome === "received") peer.progress = probeFrom(match, index(pending + 1));

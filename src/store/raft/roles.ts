@@ -1,4 +1,5 @@
 import { check, type MemberId, NO_MEMBER, type Term } from "../../lib/base/index.ts";
+import type { StepDownReason } from "./decisions.ts";
 import { refuseForwardedReads, refuseLeaderReads } from "./reads.ts";
 import type { State } from "./state.ts";
 
@@ -10,6 +11,11 @@ export function becomeFollower(s: State, options: { readonly term: Term; readonl
   check(options.term >= s.term, `term ${options.term} after ${s.term}`);
   const raised = options.term > s.term;
   if (raised) {
+    if (s.role.kind === "leader") s.out.report({ kind: "steppedDown", term: options.term, reason: "newerTerm" });
+    else if (s.leader !== NO_MEMBER && s.leader !== options.leader)
+      s.out.report({ kind: "leaderLost", term: options.term, leader: s.leader, reason: "newerTerm" });
+    // `setLeader` reports only another leader, but the same one may have won this term too.
+    if (s.leader !== NO_MEMBER && s.leader === options.leader) s.out.report({ kind: "leaderKnown", term: options.term, leader: s.leader });
     s.term = options.term;
     s.vote = NO_MEMBER;
   }
@@ -25,12 +31,20 @@ export function becomeFollower(s: State, options: { readonly term: Term; readonl
   resetRandomizedElectionTimeout(s);
 }
 
+/** Ends this member's leadership within its term. */
+export function stepDown(s: State, reason: StepDownReason): void {
+  if (s.role.kind === "leader") s.out.report({ kind: "steppedDown", term: s.term, reason });
+  becomeFollower(s, { term: s.term, leader: NO_MEMBER });
+}
+
 export function setLeader(s: State, leader: MemberId): void {
   if (s.leader === leader) return;
   refuseForwardedReads(s);
   s.leader = leader;
   s.verified = s.log.committed;
-  if (leader !== NO_MEMBER) s.lostElections = 0;
+  if (leader === NO_MEMBER) return;
+  s.lostElections = 0;
+  s.out.report({ kind: "leaderKnown", term: s.term, leader });
 }
 
 /** Draws a new election timeout in [electionTicks, 2 x electionTicks), so that two members rarely time out together (paper 5.2). */

@@ -1,7 +1,7 @@
-import { index, NO_MEMBER } from "../../lib/base/index.ts";
+import { index } from "../../lib/base/index.ts";
 import { startCampaign } from "./election.ts";
 import { reachedByMajority } from "./quorum.ts";
-import { becomeFollower } from "./roles.ts";
+import { stepDown } from "./roles.ts";
 import { type Leading, mayApply, type State } from "./state.ts";
 
 /**
@@ -16,7 +16,10 @@ export function runTimers(s: State): void {
 
 function runLeaderTimers(s: State, leading: Leading): void {
   if (s.now >= leading.quorumCheckAt && !hasQuorum(s, leading)) return giveUp(s, leading);
-  if (leading.transfer !== null && s.now >= leading.transfer.endsAt) leading.transfer = null;
+  if (leading.transfer !== null && s.now >= leading.transfer.endsAt) {
+    s.out.report({ kind: "transferAbandoned", term: s.term, peer: leading.transfer.to });
+    leading.transfer = null;
+  }
   if (s.now < leading.heartbeatAt) return;
   leading.heartbeatAt = s.now + s.config.heartbeatTicks;
   leading.heartbeatDue = true;
@@ -27,7 +30,7 @@ function runLeaderTimers(s: State, leading: Leading): void {
 function giveUp(s: State, leading: Leading): void {
   const last = { kind: "heartbeat", from: s.id, term: s.term, commit: index(0), round: 0, isLast: true } as const;
   if (leading.termDurable) for (const to of leading.peers.keys()) s.out.send({ ...last, to });
-  becomeFollower(s, { term: s.term, leader: NO_MEMBER });
+  stepDown(s, "noMajority");
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Bytes, Index, MemberId, Random, Term } from "../../lib/base/index.ts";
+import type { Decision } from "./decisions.ts";
 
 /** `data` is opaque to raft, but `membership` entries are counted: only one change may be unapplied at a time. */
 export type EntryKind = "command" | "membership" | "empty";
@@ -201,6 +202,8 @@ export interface Effects {
   readonly contradicted?: Index;
   /** Entries of `propose` events that were refused, with the reason. */
   readonly refused: readonly { readonly entry: Proposal; readonly why: ProposalRefusal }[];
+  /** The decisions of this step, in their order, for a log or a display. It is absent if there were none. */
+  readonly decisions?: readonly Decision[];
   /** Leader, term or role changed. */
   readonly status: RaftStatus | null;
 }

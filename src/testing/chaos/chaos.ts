@@ -15,8 +15,9 @@ import { seededRandom } from "../../lib/base/index.ts";
 import type { RelayProcess } from "../relay/index.ts";
 import type { Application, ApplicationSummary } from "./application.ts";
 import { type ClientSummary, Judges } from "./judges.ts";
-import { followLeader, type LeaderChange } from "./leaders.ts";
+import { type RaftTimeline, readRaftTimeline } from "./leaders.ts";
 import { ClusterMasters } from "./masters.ts";
+import { createNodeFaults } from "./nodes.ts";
 import { announceWaits, formatPlan, formatRemaining } from "./progress.ts";
 import type { RelaySummary } from "./relayed.ts";
 import { Scenario } from "./scenario.ts";
@@ -48,7 +49,7 @@ export interface ChaosOptions {
   /** The command's calls pass through this relay. */
   readonly relay: RelayProcess;
   readonly maxWaitMs: number | undefined;
-  /** If true, the report includes each change of the leader. */
+  /** If true, the report includes the elections. */
   readonly followsLeader: boolean;
   /** If set, this gets the name of each fault as it begins, and a message when the command has run long enough. */
   readonly announce: ((text: string) => void) | undefined;
@@ -81,7 +82,7 @@ export interface ChaosReport {
   readonly client: ClientSummary;
   readonly relay: RelaySummary;
   readonly masters: readonly string[];
-  readonly leaders: readonly LeaderChange[];
+  readonly raft: RaftTimeline;
   readonly audit: AuditResult & { readonly rounds: number };
   /** This has an entry for each fault that was selected. */
   readonly coverage: Readonly<Record<string, Coverage>>;
@@ -117,7 +118,15 @@ function createObservers(options: ChaosOptions, signal: AbortSignal) {
     }
     return reader.readUntilMs >= beforeMs;
   };
-  const stage: StageOptions = { masters, services, judges, ...waitUnless(signal), readUntilMs: () => reader.readUntilMs, waits: new Set() };
+  const stage: StageOptions = {
+    masters,
+    services,
+    nodes: createNodeFaults(dataDir),
+    judges,
+    ...waitUnless(signal),
+    readUntilMs: () => reader.readUntilMs,
+    waits: new Set(),
+  };
   return { masters, audit, reader, faults, judges, stage, readJournals };
 }
 
@@ -222,7 +231,6 @@ async function playFaults(options: ChaosOptions, observers: ReturnType<typeof cr
   const { stage, judges, readJournals } = observers;
   const { nemesis, attacks, scenario, schedule, announceFailure, finishAfterLoad } = createNemesis(options, observers);
   const masterProblems: string[] = [];
-  const leaders: LeaderChange[] = [];
   const commands = await scenario.listen(options.dataDir);
   let nemesisRun: Promise<unknown> = Promise.resolve();
   try {
@@ -240,12 +248,11 @@ async function playFaults(options: ChaosOptions, observers: ReturnType<typeof cr
     if (application?.endsWhenCovered) void nemesisRun.then(() => application.end(FAULTS_STOPPED));
     if (application?.hasLoad || (application && attacks.length === 0)) void schedule.waitForStart();
     void probeQuorum(stage);
-    if (options.followsLeader) void followLeader(stage, leaders);
     const { isCutShort } = await options.commandExited;
     const endMs = Date.now();
     if (application === undefined) judges.add({ kind: "exit", instance: COMMAND_INSTANCE, atMs: endMs });
     judges.add({ kind: "end", atMs: endMs, isCutShort });
-    return { nemesis, attacks, scenario, nemesisRun, masterProblems, leaders, startMs, endMs };
+    return { nemesis, attacks, scenario, nemesisRun, masterProblems, startMs, endMs };
   } finally {
     nemesis.stop();
     stopping.abort();
@@ -263,11 +270,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const observers = createObservers(options, stopping.signal);
   const { masters, audit, reader, faults, judges, readJournals } = observers;
   readJournals(Date.now());
-  const { nemesis, attacks, scenario, nemesisRun, masterProblems, leaders, startMs, endMs } = await playFaults(
-    options,
-    observers,
-    stopping,
-  );
+  const { nemesis, attacks, scenario, nemesisRun, masterProblems, startMs, endMs } = await playFaults(options, observers, stopping);
 
   while (!readJournals(Number.POSITIVE_INFINITY));
   await relay.sync();
@@ -288,6 +291,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const auditResult = { ...audit.result, rounds: audit.rounds, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
   const results = { masterProblems, journalProblem: reader.problem, ...judges.conclude(endMs), audit: auditResult };
   const coverage = Object.fromEntries(attacks.map(({ name }) => [toFlagName(name), nemesis.coverageOf(name)]));
+  const raft = options.followsLeader ? await readRaftTimeline(options.dataDir, masters) : { leaders: [], story: [] };
   const progress = { coverage, application: await application?.summarize() };
-  return { seed, startMs, endMs, faults, masters: masters.names, leaders, ...results, ...progress };
+  return { seed, startMs, endMs, faults, masters: masters.names, raft, ...results, ...progress };
 }

@@ -1,19 +1,33 @@
-import type { StageOptions } from "./stage.ts";
+import { RaftObserver } from "../../cluster/members/index.ts";
+import { type QuorumEvent, type StoryLine, tellStory } from "../../store/raft/story/index.ts";
+import type { ClusterMasters } from "./masters.ts";
 
-const POLL_MS = 500;
-const CHANGES_MAX = 10_000;
+const EVENTS_PER_MASTER_MAX = 10_000;
 
-export interface LeaderChange {
-  readonly atMs: number;
-  /** This is undefined while no majority knows a leader. */
-  readonly leader: string | undefined;
+/** A master led from `startMs`. Without `endMs`, no master has reported the end of that. */
+export interface Leadership {
+  readonly master: string;
+  readonly term: number;
+  readonly startMs: number;
+  readonly endMs?: number;
 }
 
-/** Records each change of the leader, for the report's timeline, until the command has exited. */
-export async function followLeader({ masters, signal, wait }: StageOptions, changes: LeaderChange[]): Promise<void> {
-  while (!signal.aborted && changes.length < CHANGES_MAX) {
-    const leader = await masters.leader().catch(() => undefined);
-    if (changes.length === 0 || changes.at(-1)?.leader !== leader) changes.push({ atMs: Date.now(), leader });
-    await wait(POLL_MS);
-  }
+export interface RaftTimeline {
+  readonly leaders: readonly Leadership[];
+  readonly story: readonly StoryLine[];
+}
+
+/** A killed leader reports nothing, so its time ends when a later term has a winner. The timeline draws the fault over that. */
+function listLeaderships(events: readonly QuorumEvent[]): readonly Leadership[] {
+  return events.flatMap(({ kind, member: master, term, atMs: startMs }, i) => {
+    if (kind !== "won") return [];
+    const end = events.slice(i + 1).find((event) => (event.kind === "steppedDown" ? event.member === master : event.kind === "won"));
+    return { master, term, startMs, ...(end && { endMs: end.atMs }) };
+  });
+}
+
+/** Reads what Raft has decided during the run from the masters' logs, for the report's timeline. */
+export async function readRaftTimeline(dataDir: string, masters: ClusterMasters): Promise<RaftTimeline> {
+  const { events } = await new RaftObserver(dataDir, { eventsMax: EVENTS_PER_MASTER_MAX }).read(await masters.observe());
+  return { leaders: listLeaderships(events), story: tellStory(events) };
 }

@@ -1,4 +1,4 @@
-import type { Services, Stage } from "../../faults/chaos/index.ts";
+import type { Nodes, Services, Stage } from "../../faults/chaos/index.ts";
 import type { Judges } from "./judges.ts";
 import type { ClusterMasters } from "./masters.ts";
 
@@ -8,6 +8,7 @@ const PROBE_INTERVAL_MS = 500;
 export interface StageOptions {
   readonly masters: ClusterMasters;
   readonly services: Services;
+  readonly nodes: Nodes;
   readonly judges: Judges;
   /** This is aborted when the command has exited, which also ends each `wait`. */
   readonly signal: AbortSignal;
@@ -19,8 +20,9 @@ export interface StageOptions {
 }
 
 /** Connects the long faults to real masters and their journals. */
-export const createStage = ({ masters, services, judges, signal, wait, readUntilMs, waits }: StageOptions): Stage => ({
+export const createStage = ({ masters, services, nodes, judges, signal, wait, readUntilMs, waits }: StageOptions): Stage => ({
   services,
+  nodes,
   observer: judges.observer,
   tell: judges.add,
   masterCount: masters.names.length,

@@ -3,9 +3,9 @@ import { extname, join } from "node:path";
 import { temporaryPki } from "../../cluster/pki/index.ts";
 import { LOOPS } from "../../cluster/settings/index.ts";
 import { Injector } from "../../faults/injector/index.ts";
-import type { InMemoryVerb } from "../../faults/table/index.ts";
+import type { HollowNodeAction, InMemoryVerb } from "../../faults/table/index.ts";
 import { type LoopbackUser, loopbackTransport, loopbackUser, RestClient, type Transport } from "../../kube/client/index.ts";
-import { findRelease, type KubernetesRelease, LATEST_RELEASE } from "../../kube/meta/index.ts";
+import { findRelease, isNodeVictim, type KubernetesRelease, LATEST_RELEASE } from "../../kube/meta/index.ts";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.ts";
 import { requireRealTimers } from "../../lib/host/node/index.ts";
 import { readText } from "../../lib/host/text/index.ts";
@@ -147,10 +147,12 @@ async function startComponents(
     https: (credentials) => ports.https(credentials),
     grpc: (credentials) => ports.grpc(credentials),
     env: (credentials) => ports.env(credentials),
-    ...faultMethods(world, masters, injector, ports),
+    ...faultMethods(world, { masters, nodes }, injector, ports),
     // Writes the history that the store still retains to a file.
     record: (file) => advanceTimeUntilSettled(recordStore(store, clock, file)),
-    stop: () => {
+    stop: async (...names: readonly unknown[]) => {
+      // `trimast stop m2` stops one master, so a test that writes the same here must not lose its whole cluster.
+      if (typeof names[0] === "string") throw new TypeError(`stop() ends the whole cluster, and takes no name: use kill("${names[0]}")`);
       stopping ??= advanceTimeUntilSettled(disposers.dispose());
       return stopping;
     },
@@ -170,25 +172,41 @@ const withCheckedArguments = (store: EtcdApi): KvApi => ({
   openKeepAlive: (context, onEnd) => store.openKeepAlive?.(context, onEnd),
 });
 
-const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) => {
+const faultMethods = (
+  { advanceTimeUntilSettled }: World,
+  { masters, nodes }: { readonly masters: Masters; readonly nodes: RunningNodes | undefined },
+  injector: Injector,
+  ports: Ports,
+) => {
   const aim = async <T>(target: string, act: (nameOrRole: string) => T | Promise<T>): Promise<T> => {
     const nameOrRole = ports.used.resolve(target, masters.serving?.name);
     return masters.afterElection(nameOrRole, () => act(nameOrRole));
   };
-  const cut: FailoverCluster["cut"] = (target, duration) =>
-    aim(target, (nameOrRole) => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration)));
+  const onNodes = async (victim: string, action: HollowNodeAction, forMs?: number): Promise<string> => {
+    if (nodes === undefined) throw new Error(`${victim} names no node: this cluster has none, see the option nodes`);
+    nodes.act(victim, action, forMs);
+    return victim;
+  };
+  const cut: FailoverCluster["cut"] = async (target, duration) => {
+    const forMs = duration === undefined ? undefined : toMilliseconds(duration);
+    return isNodeVictim(target) ? onNodes(target, "cut", forMs) : aim(target, (nameOrRole) => masters.partition(nameOrRole, forMs));
+  };
+  const harm = (verb: "kill" | "pause") => async (target: string) =>
+    isNodeVictim(target) ? onNodes(target, verb) : aim(target, (nameOrRole) => advanceTimeUntilSettled(masters[verb](nameOrRole)));
   return {
     leader: () => masters.leader?.name,
-    kill: (target) => aim(target, (nameOrRole) => advanceTimeUntilSettled(masters.kill(nameOrRole))),
-    start: (name) => advanceTimeUntilSettled(masters.restart(name)),
+    raft: () => masters.reportRaft(),
+    kill: harm("kill"),
+    start: async (name) => void (await (isNodeVictim(name) ? onNodes(name, "start") : advanceTimeUntilSettled(masters.restart(name)))),
     serving: () => masters.serving?.name,
-    pause: (target) => aim(target, (nameOrRole) => advanceTimeUntilSettled(masters.pause(nameOrRole))),
-    resume: (name) => advanceTimeUntilSettled(masters.resume(name)),
+    pause: harm("pause"),
+    resume: async (name) => void (await (isNodeVictim(name) ? onNodes(name, "resume") : advanceTimeUntilSettled(masters.resume(name)))),
     cut,
     partition: cut,
     fault: (options) => advanceTimeUntilSettled(setFault(options, injector, masters, ports)),
     heal: () => {
       injector.heal();
+      nodes?.act(undefined, "heal");
       return advanceTimeUntilSettled(masters.heal());
     },
     // The report is labeled with the name of the master that currently serves the clients.

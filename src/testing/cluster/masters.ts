@@ -3,6 +3,7 @@ import type { Timer } from "../../lib/host/index.ts";
 import { SimNet } from "../../lib/host/sim/index.ts";
 import { MemoryFiles, openMember } from "../../master/memory/index.ts";
 import type { MemoryStore } from "../../store/backend/index.ts";
+import { EVENTS_MAX, type QuorumEvent, type RaftReport, type ReportedMember, tellStory } from "../../store/raft/story/index.ts";
 import { KillableClock } from "./killable-clock.ts";
 import { MasterInstance, type SharedDependencies } from "./master.ts";
 
@@ -15,6 +16,8 @@ interface MasterSlot {
   readonly files: MemoryFiles;
   instance: MasterInstance | undefined;
   startCount: number;
+  /** The events of earlier starts are kept, as a real master's log file keeps them. */
+  pastEvents: readonly QuorumEvent[];
   readonly observers: Set<(state: MasterState) => void>;
 }
 
@@ -22,6 +25,11 @@ function stateOf({ instance }: MasterSlot): MasterState {
   if (instance === undefined) return "down";
   return instance.isPaused ? "paused" : "running";
 }
+
+const listEvents = ({ pastEvents, instance }: MasterSlot): readonly QuorumEvent[] => [
+  ...pastEvents,
+  ...(instance?.store.member.history.report().events ?? []),
+];
 
 function notifyObservers(slot: MasterSlot): void {
   for (const observer of slot.observers) observer(stateOf(slot));
@@ -59,6 +67,7 @@ export class Masters {
       files: new MemoryFiles(snapshot, i + 1),
       instance: undefined,
       startCount: 0,
+      pastEvents: [],
       observers: new Set(),
     }));
     // Network messages are delivered in order and without latency.
@@ -93,6 +102,16 @@ export class Masters {
   /** Returns the name of a master that is given by its name or as "leader" or "follower". Throws if there is no such master. */
   nameOf(nameOrRole: string): string {
     return this.#resolveSlot(nameOrRole).name;
+  }
+
+  reportRaft(): RaftReport {
+    const members = this.#slots.map((slot): ReportedMember => {
+      if (slot.instance === undefined || slot.instance.isPaused) return { name: slot.name, role: "unknown", why: stateOf(slot) };
+      const { events: _, ...report } = slot.instance.store.member.history.report();
+      return report;
+    });
+    const events = this.#slots.flatMap(listEvents).sort((a, b) => a.atMs - b.atMs);
+    return { members, events, story: tellStory(events).map(({ text }) => text) };
   }
 
   /** Returns undefined while that master is down. */
@@ -282,6 +301,7 @@ export class Masters {
 
   #kill(slot: MasterSlot): void {
     const { instance } = slot;
+    slot.pastEvents = listEvents(slot).slice(-EVENTS_MAX);
     slot.instance = undefined;
     notifyObservers(slot);
     slot.files.kill();

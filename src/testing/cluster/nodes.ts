@@ -1,9 +1,12 @@
+import type { NodeGroupSettings } from "../../cluster/settings/index.ts";
+import type { HollowNodeAction } from "../../faults/table/index.ts";
 import { keyOf, type RestClient } from "../../kube/client/index.ts";
-import { KUBERNETES_VERSION } from "../../kube/meta/index.ts";
+import { KUBERNETES_VERSION, toZoneVictim, ZONE_LABEL } from "../../kube/meta/index.ts";
 import { type Disposers, SILENT } from "../../lib/host/index.ts";
 import { type Dial, dialTcp } from "../../lib/http/index.ts";
 import {
   ApiReviewAuthorizer,
+  type HollowNodeSpec,
   HollowNodes,
   hollowNode,
   hollowRuntime,
@@ -34,11 +37,14 @@ export const dialNodes =
 
 export interface RunningNodes {
   readonly port: number;
+  /** Applies an action to a node or a zone. Without a victim, it applies to all nodes. */
+  act(victim: string | undefined, action: HollowNodeAction, forMs?: number): void;
   stop(): Promise<void>;
 }
 
 interface NodesOptions {
   readonly nodes?: number;
+  readonly nodeGroups?: readonly NodeGroupSettings[];
   /** The rules by which the pods change status. */
   readonly stages?: readonly Stage[];
   readonly awaitedPods: AwaitedPods;
@@ -46,18 +52,25 @@ interface NodesOptions {
 
 /** Resolves once all nodes have registered, or to undefined if none were requested. */
 export async function startNodes(
-  { nodes: requestedCount, stages = [], awaitedPods }: NodesOptions,
+  { nodes: plainCount = 0, nodeGroups = [], stages = [], awaitedPods }: NodesOptions,
   { clock, random, keys }: World,
   client: RestClient,
   disposers: Disposers,
 ): Promise<RunningNodes | undefined> {
-  const count = requestedCount ?? 0;
-  if (count === 0) return undefined;
+  const groups: readonly NodeGroupSettings[] = [{ count: plainCount }, ...nodeGroups];
+  const specs = groups
+    .flatMap((group) => Array.from({ length: group.count }, () => group))
+    .map((settings, i) => hollowNode(`node-${i + 1}`, i, settings));
+  if (specs.length === 0) return undefined;
 
   // The runtime looks up pods in the nodes, which are created further down. Until then, it finds no pods.
   let hollowNodes: HollowNodes | undefined;
   const runtime = hollowRuntime(
-    { pod: (namespace, name) => hollowNodes?.pod(namespace, name), pods: () => hollowNodes?.pods() ?? [] },
+    {
+      pod: (namespace, name) => hollowNodes?.pod(namespace, name),
+      pods: () => hollowNodes?.pods() ?? [],
+      faultOf: (name) => hollowNodes?.faultOf(name),
+    },
     clock,
   );
   const access = new ApiReviewAuthorizer({ client, clock });
@@ -69,7 +82,7 @@ export async function startNodes(
     clock,
     random: random.fork("nodes"),
     log: SILENT,
-    nodes: Array.from({ length: count }, (_, i) => hollowNode(`node-${i + 1}`, i)),
+    nodes: specs,
     stages,
     mayBeAwaited: (pod) => awaitedPods.take(keyOf(pod)),
     version: KUBERNETES_VERSION,
@@ -84,5 +97,14 @@ export async function startNodes(
   // The provisioner creates simulated volumes for PersistentVolumeClaims.
   const volumeBackend = hollowVolumeBackend((name) => nodes.has(name));
   provisioner = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, backend: volumeBackend, hollow: true });
-  return { port: endpoint.port, stop: disposers.dispose };
+  const act: RunningNodes["act"] = (victim, action, forMs) => {
+    const toZone = ({ labels }: HollowNodeSpec): string => toZoneVictim(labels[ZONE_LABEL] ?? "");
+    const names = specs.filter((spec) => [undefined, spec.name, toZone(spec)].includes(victim)).map(({ name }) => name);
+    if (names.length === 0)
+      throw new Error(
+        `${victim} names no node: there are node-1 to node-${specs.length}, and ${[...new Set(specs.map(toZone))].join(", ")}`,
+      );
+    nodes.act(names, action, { forMs });
+  };
+  return { port: endpoint.port, act, stop: disposers.dispose };
 }

@@ -1,5 +1,5 @@
 import { isMastersCount, LOOPS } from "../../cluster/settings/index.ts";
-import { findRelease, SERVED_RELEASES } from "../../kube/meta/index.ts";
+import { findNodeSettingsProblem, findRelease, NODE_SETTINGS, SERVED_RELEASES } from "../../kube/meta/index.ts";
 import { encodeJson, nearest } from "../../lib/base/index.ts";
 import type { FailoverOptions } from "./types.ts";
 
@@ -9,6 +9,7 @@ const OPTIONS = [
   "masters",
   "loops",
   "nodes",
+  "nodeGroups",
   "kubernetes",
   "stages",
   "apply",
@@ -28,15 +29,29 @@ export function checkOptions(options: Partial<FailoverOptions>): void {
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${encodeJson(masters)}`);
   if (nodes !== undefined && !(Number.isSafeInteger(nodes) && nodes >= 0))
     throw new RangeError(`nodes must be a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
+  checkNodeGroups(options.nodeGroups ?? []);
   const isListOfLoops = Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop));
   if (loops && loops !== true && !isListOfLoops)
     throw new RangeError(`loops must be true or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
   if (apply !== undefined && !Array.isArray(apply))
     throw new TypeError('apply must be a list of files and folders, such as ["config/crd"]');
 
-  if (options.stages?.length && !nodes) process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
+  if (options.stages?.length && !nodes && !options.nodeGroups?.length)
+    process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
   for (const [name, value] of Object.entries(options))
     if (value !== undefined && !OPTIONS.some((option) => option === name)) throw new TypeError(unknownOptionMessage(name));
+}
+
+function checkNodeGroups(groups: NonNullable<FailoverOptions["nodeGroups"]>): void {
+  if (!Array.isArray(groups)) throw new TypeError("nodeGroups must be a list, such as [{ count: 2, cpu: 4 }]");
+  for (const [i, group] of (groups as NonNullable<FailoverOptions["nodeGroups"]>).entries()) {
+    if (!Number.isSafeInteger(group?.count) || group.count < 1) throw new RangeError(`nodeGroups[${i}].count must be 1 or more`);
+    const unknown = Object.keys(group).find((name) => name !== "count" && !NODE_SETTINGS.some((setting) => setting === name));
+    if (unknown !== undefined)
+      throw new TypeError(`nodeGroups[${i}] has no option ${unknown}: there are count, ${NODE_SETTINGS.join(", ")}`);
+    const problem = findNodeSettingsProblem(group);
+    if (problem !== undefined) throw new RangeError(`nodeGroups[${i}].${problem.setting}: ${problem.why}`);
+  }
 }
 
 function unknownOptionMessage(name: string): string {

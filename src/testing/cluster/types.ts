@@ -1,9 +1,10 @@
-import type { Loop } from "../../cluster/settings/index.ts";
+import type { Loop, NodeGroupSettings } from "../../cluster/settings/index.ts";
 import type { ClientsView } from "../../faults/conduct/index.ts";
 import type { FaultKind } from "../../faults/table/index.ts";
 import type { RestClient } from "../../kube/client/index.ts";
 import type { Stage } from "../../node/kubelet/index.ts";
 import type { KvApi } from "../../store/etcd/checked/index.ts";
+import type { RaftReport } from "../../store/raft/story/index.ts";
 import type { FaultHandle, FaultOptions } from "./faults.ts";
 import type { Credentials } from "./ports.ts";
 import type { Duration } from "./world.ts";
@@ -22,6 +23,8 @@ export interface ClusterOptions {
   readonly loops?: boolean | readonly Loop[];
   /** The number of hollow (simulated) nodes, named node-1 and so on. Pods are only scheduled to them if `loops` includes the scheduler. */
   readonly nodes?: number;
+  /** Further hollow nodes, with their size, labels, taints and zone. They are numbered after those of `nodes`. */
+  readonly nodeGroups?: readonly NodeGroupSettings[];
   /** The minor release of Kubernetes to serve: the latest (the default) or the one before, such as "1.36". A clone serves that of its original. */
   readonly kubernetes?: string;
   /** Lifecycle rules for pods on the hollow nodes. They take precedence over the default, in which a pod runs and becomes ready. */
@@ -50,14 +53,21 @@ export interface TestCluster<_Kind extends FaultKind = never> {
 
   /** Returns the name of the Raft leader, or undefined while there is none. */
   leader(): string | undefined;
+  /** Returns the ends of the masters' Raft logs, and what they have decided so far, as `trimast raft -o json` does. */
+  raft(): RaftReport;
   /**
    * Kills a master, given by name or as "leader", "follower", "used" or "used:USER". The used master is the one that has a client's
    * newest watch, or else its last call. Resolves to its name once the remaining masters serve requests again, or immediately if they
-   * have no quorum.
+   * have no quorum. It also takes a hollow node, such as "node-1", or all nodes of a zone, such as "zone=zone-a", and so do `start`,
+   * `pause`, `resume` and `cut`.
    */
   kill(master: string): Promise<string>;
   /** Restarts a killed master with its existing data. */
   start(master: string): Promise<void>;
+  /** Freezes a master, as SIGSTOP does to a process. The argument and the result are those of `kill`. */
+  pause(master: string): Promise<string>;
+  /** Lets a paused master continue, with the connections that it had. */
+  resume(master: string): Promise<void>;
   /** Partitions a master from the others, until `heal` or for the given duration. Resolves to its name. */
   partition(master: string, lasts?: Duration): Promise<string>;
   /** Does the same as `partition`, under the name that the commands and `--faults` use. */
@@ -78,6 +88,7 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   record(file: string): Promise<void>;
   /** Starts an independent cluster from a copy of this cluster's store. */
   clone(options?: ClusterOptions): Promise<TestCluster>;
+  /** Stops the whole cluster. It refuses an argument: `kill` ends a single master or node. */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -90,13 +101,9 @@ export interface FailoverOptions extends ClusterOptions {
   readonly addresses: "per-master";
 }
 
-/** A cluster whose masters have their own store addresses. It is a separate type because programs may implement `TestCluster`. */
+/** A cluster whose masters have their own store addresses. */
 export interface FailoverCluster extends TestCluster {
   /** Returns the name of the master that serves the API, or undefined while no master runs. */
   serving(): string | undefined;
-  /** Freezes a master, as SIGSTOP does to a process. The argument and the result are those of `kill`. */
-  pause(master: string): Promise<string>;
-  /** Lets a paused master continue, with the connections that it had. */
-  resume(master: string): Promise<void>;
   clone(options?: ClusterOptions): Promise<this>;
 }

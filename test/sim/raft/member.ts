@@ -19,6 +19,7 @@ import {
 } from "../../../src/store/raft/index.ts";
 import { changed } from "../../../src/store/raft/membership.ts";
 import type { Faults } from "../../../src/store/raft/state.ts";
+import type { StoryCheck } from "./story-check.ts";
 
 /** A host in the small: a disk that forgets what was not synced, and a state machine that is its applied index and membership. */
 
@@ -65,6 +66,7 @@ export interface Outside {
   send(message: Message): void;
   applied(member: SimMember, entry: Entry, isDurable: boolean): void;
   stepped(member: SimMember, effects: Effects): void;
+  readonly story?: StoryCheck;
 }
 
 const NOTHING: SnapshotMeta = { index: index(0), term: term(0), membership: { voters: [], learners: [] } };
@@ -143,6 +145,7 @@ export class SimMember {
     this.applied = this.disk.checkpoint.index;
     this.membership = this.disk.checkpoint.membership;
     this.raft = this.#open(false);
+    this.#outside.story?.restarted(this.id);
     this.step([]);
   }
 
@@ -158,7 +161,7 @@ export class SimMember {
   }
 
   step(events: readonly RaftEvent[]): void {
-    const effects = this.raft.stepAll(events);
+    const effects = this.#outside.story?.step(this.id, this.raft, events) ?? this.raft.stepAll(events);
     const { persist, installSnapshot } = effects;
     const early = this.#options.bugs.sendsBeforeSync === true;
     const after = early ? [] : effects.sendAfterPersist;

@@ -18,7 +18,7 @@ function play(seed: number, hasLosses = false): RunResult {
 
 describe("raft in seeded worlds", () => {
   test(`seeds ${FIRST_SEED} to ${FIRST_SEED + SEEDS - 1} keep the paper's promises, and get work done`, () => {
-    const total = { acknowledged: 0, reads: 0, leaders: 0, snapshots: 0, changes: 0 };
+    const total = { acknowledged: 0, reads: 0, leaders: 0, snapshots: 0, changes: 0, discards: 0 };
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       const result = play(seed);
       for (const key of Object.keys(total) as (keyof typeof total)[]) total[key] += result[key];
@@ -29,6 +29,7 @@ describe("raft in seeded worlds", () => {
     expect(total.reads).toBeGreaterThan(20 * SEEDS);
     expect(total.leaders).toBeGreaterThan(3 * SEEDS);
     expect(total.snapshots).toBeGreaterThan(SEEDS / 2);
+    expect(total.discards).toBeGreaterThan(SEEDS);
     expect(total.changes).toBeGreaterThan(SEEDS);
   });
 

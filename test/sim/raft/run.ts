@@ -21,6 +21,7 @@ export interface RunResult {
   readonly leaders: number;
   readonly snapshots: number;
   readonly changes: number;
+  readonly discards: number;
 }
 
 /** One world from one seed, to its end; throws a Violation (or the core's own Bug) with the seed in it. */
@@ -29,7 +30,15 @@ export function runRaftSeed(seed: number, options: { readonly bug?: Bug } & Pick
   const world = new World(seed, { ...options, ...wrong });
   try {
     const { hash, acknowledged, reads } = world.run();
-    return { hash, acknowledged, reads, leaders: world.leaders, snapshots: world.snapshots, changes: world.changes };
+    return {
+      hash,
+      acknowledged,
+      reads,
+      leaders: world.leaders,
+      snapshots: world.snapshots,
+      changes: world.changes,
+      discards: world.story.discards,
+    };
   } catch (error) {
     if (error instanceof Error) error.message = `seed ${seed}: ${error.message}`;
     throw error;

@@ -3,6 +3,7 @@ import type { Effects, Entry, MembershipChange, Message } from "../../../src/sto
 import type { Faults } from "../../../src/store/raft/state.ts";
 import { Checkers, Violation } from "./checkers.ts";
 import { encodeChange, type HostBugs, SimMember } from "./member.ts";
+import { StoryCheck } from "./story-check.ts";
 import { type Weather, weather } from "./weather.ts";
 
 /** Ticks of trouble, and of peace after it, in which everything must be settled. */
@@ -54,6 +55,7 @@ export class World {
   leaders = 0;
   snapshots = 0;
   changes = 0;
+  readonly story = new StoryCheck();
 
   constructor(seed: number, options: WorldOptions) {
     this.#random = seededRandom(seed);
@@ -80,6 +82,7 @@ export class World {
       send: (message) => this.#send(message),
       applied: (member, entry, isDurable) => this.#applied(member, entry, isDurable),
       stepped: (member, effects) => this.#stepped(member, effects),
+      story: this.story,
     };
   }
 
@@ -91,6 +94,7 @@ export class World {
     const end = this.#now + QUIET_TICKS_MAX;
     while (this.#now < end && !this.#isSettled() && !this.#isBeyondRepair()) this.#tick(() => {});
     this.#checkEnd();
+    this.story.checkEnd();
     return { hash: this.#hash >>> 0, acknowledged: this.#checkers.acknowledged, reads: this.#checkers.reads };
   }
 

@@ -4,6 +4,7 @@ export { packed, unpacked } from "./framing.ts";
 export type { KeyEntry, KeyHistory, KeyLevel, KeyState, LeaseFrame } from "./keys.ts";
 export * as FEED_LIMITS from "./limits.ts";
 export { FEED_PROTOCOL, type States, type ToMaster, type ToPage, type Topic, type Topics } from "./messages.ts";
+export type { HollowNodeFrame, RaftStoryFrame } from "./quorum.ts";
 export {
   ACTS,
   isAct,

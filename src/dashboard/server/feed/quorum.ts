@@ -10,6 +10,8 @@ export interface QuorumFrame {
   readonly members: readonly MemberFrame[];
   /** Nodes that run containers on the machine of the master that tells; recordings of earlier releases lack them. */
   readonly nodes?: readonly NodeFrame[];
+  /** `nodes` may be only some of the `count` hollow nodes. */
+  readonly hollowNodes?: { readonly count: number; readonly nodes: readonly HollowNodeFrame[]; readonly zones: readonly HollowNodeFrame[] };
   /** Every fault, with the command that ends it. */
   readonly broken: readonly { readonly what: string; readonly fix: string; readonly remedy?: Remedy }[];
 }
@@ -21,6 +23,16 @@ export type Remedy =
 export interface NodeFrame {
   readonly name: string;
   readonly state: "running" | "down";
+}
+/** This describes one hollow node, or all those of a zone. A state that is a verb names their fault. */
+export interface HollowNodeFrame {
+  readonly name: string;
+  readonly state: "running" | "kill" | "stop" | "pause" | "cut" | "mixed" | "unknown";
+}
+/** This has the latest lines of `trimast raft`, oldest first, and the masters whose decisions are unknown. */
+export interface RaftStoryFrame {
+  readonly lines: readonly { readonly atMs: number; readonly kind: string; readonly text: string }[];
+  readonly unknown: readonly string[];
 }
 export interface MemberFrame {
   readonly name: string;

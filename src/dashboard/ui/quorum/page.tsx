@@ -8,6 +8,7 @@ import { commandFor } from "../shell/about.ts";
 import { quorum } from "../shell/quorum.ts";
 import { MasterActions } from "./acts.tsx";
 import { ActiveFaults } from "./broken.tsx";
+import { HollowNodes } from "./hollow-nodes.tsx";
 import { Latency } from "./latency.tsx";
 import { Logs } from "./logs.tsx";
 import { Nodes } from "./nodes.tsx";
@@ -15,7 +16,7 @@ import { startWriteProbe } from "./pulse.ts";
 import { Recorded } from "./recorded.tsx";
 import { Ring } from "./ring.tsx";
 import { recordEvents, timeline } from "./story.ts";
-import { EventList } from "./story-list.tsx";
+import { LiveEvents } from "./story-list.tsx";
 import "./quorum.css";
 
 /** Live, or as it was recorded. */
@@ -58,11 +59,12 @@ function Live() {
           {member && <MasterActions key={member.name} frame={frame} member={member} pinSelection={() => choose(member.name)} />}
         </div>
         {frame.nodes && <Nodes nodes={frame.nodes} />}
+        {frame.hollowNodes && <HollowNodes {...frame.hollowNodes} />}
       </div>
       <div class="stack">
         <Latency />
         <ActiveFaults broken={frame.broken} members={frame.members} />
-        {(!isStale || timeline.value.length > 0) && <EventList events={timeline.value} />}
+        {(!isStale || timeline.value.length > 0) && <LiveEvents />}
       </div>
       <Logs frame={frame} />
     </div>

@@ -1,5 +1,86 @@
 // Made by scripts/generate-codecs.ts from proto/trimast/admin.proto. Do not edit.
-import { Reader, Writer } from "../protobuf.ts";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readBytes, Writer } from "../protobuf.ts";
+
+export interface TracePutRequest {
+  put: Bytes;
+}
+export interface TracePutRequestInit {
+  readonly put?: Bytes | undefined;
+}
+export const TracePutRequest = {
+  encode(m: TracePutRequestInit, w: Writer = Writer.create()): Writer {
+    if (m.put?.length) w.uint32(10).bytes(m.put);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): TracePutRequest {
+    const m: TracePutRequest = { put: EMPTY };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 10:
+          m.put = readBytes(r);
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("TracePutRequest runs past its end");
+    return m;
+  },
+  bytes(m: TracePutRequestInit): Uint8Array {
+    return TracePutRequest.encode(m).finish();
+  },
+  from(bytes: Uint8Array): TracePutRequest {
+    return TracePutRequest.decode(Reader.create(bytes));
+  },
+};
+
+export interface TracePutResponse {
+  put: Bytes;
+  error: string;
+  traceJson: string;
+}
+export interface TracePutResponseInit {
+  readonly put?: Bytes | undefined;
+  readonly error?: string | undefined;
+  readonly traceJson?: string | undefined;
+}
+export const TracePutResponse = {
+  encode(m: TracePutResponseInit, w: Writer = Writer.create()): Writer {
+    if (m.put?.length) w.uint32(10).bytes(m.put);
+    if (m.error) w.uint32(18).string(m.error);
+    if (m.traceJson) w.uint32(26).string(m.traceJson);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): TracePutResponse {
+    const m: TracePutResponse = { put: EMPTY, error: "", traceJson: "" };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 10:
+          m.put = readBytes(r);
+          break;
+        case 18:
+          m.error = r.string();
+          break;
+        case 26:
+          m.traceJson = r.string();
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("TracePutResponse runs past its end");
+    return m;
+  },
+  bytes(m: TracePutResponseInit): Uint8Array {
+    return TracePutResponse.encode(m).finish();
+  },
+  from(bytes: Uint8Array): TracePutResponse {
+    return TracePutResponse.decode(Reader.create(bytes));
+  },
+};
 
 export interface BackUpRequest {
 }
@@ -367,4 +448,6 @@ export const AdminService = {
   restart: { path: "/trimast.admin.v1.Admin/Restart", request: RestartRequest, response: RestartResponse, requestStream: false, responseStream: false },
   leave: { path: "/trimast.admin.v1.Admin/Leave", request: LeaveRequest, response: LeaveResponse, requestStream: false, responseStream: false },
   backUpForUpgrade: { path: "/trimast.admin.v1.Admin/BackUpForUpgrade", request: BackUpRequest, response: BackUpResponse, requestStream: false, responseStream: false },
+  raft: { path: "/trimast.admin.v1.Admin/Raft", request: StatusRequest, response: StatusResponse, requestStream: false, responseStream: false },
+  tracePut: { path: "/trimast.admin.v1.Admin/TracePut", request: TracePutRequest, response: TracePutResponse, requestStream: false, responseStream: false },
 } as const;

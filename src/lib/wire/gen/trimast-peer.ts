@@ -6,7 +6,7 @@ import { Incarnation, type IncarnationInit } from "./trimast-promise.ts";
 
 export const RaftMessageKind = { NONE: 0, VOTE: 1, VOTE_ANSWER: 2, APPEND: 3, APPEND_ACCEPTED: 4, APPEND_REJECTED: 5, HEARTBEAT: 6, HEARTBEAT_ANSWER: 7, READ_INDEX: 8, READ_INDEX_ANSWER: 9, READ_INDEX_REFUSED: 10, PROPOSE: 11, TIMEOUT_NOW: 12 } as const;
 
-export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7, MAJORITY_ROUND_TRIP: 8, QUORUM: 9, CONFIRM_ABSENT: 10, CONFIRM_FAST_DISK: 11, CONFIRM_FAST_MAJORITY: 12 } as const;
+export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7, MAJORITY_ROUND_TRIP: 8, QUORUM: 9, CONFIRM_ABSENT: 10, CONFIRM_FAST_DISK: 11, CONFIRM_FAST_MAJORITY: 12, TRACE_BEGIN: 13, TRACE_END: 14 } as const;
 
 export interface Frame {
   hello: Hello | undefined;
@@ -558,6 +558,7 @@ export interface Answer {
   quorumAgeMs: number;
   isRepairing: boolean;
   wallMs: number;
+  traceJson: string;
 }
 export interface AnswerInit {
   readonly number?: number | undefined;
@@ -574,6 +575,7 @@ export interface AnswerInit {
   readonly quorumAgeMs?: number | undefined;
   readonly isRepairing?: boolean | undefined;
   readonly wallMs?: number | undefined;
+  readonly traceJson?: string | undefined;
 }
 export const Answer = {
   encode(m: AnswerInit, w: Writer = Writer.create()): Writer {
@@ -591,10 +593,11 @@ export const Answer = {
     if (m.quorumAgeMs) writeCounter(w.uint32(96), m.quorumAgeMs);
     if (m.isRepairing) w.uint32(104).bool(m.isRepairing);
     if (m.wallMs) writeCounter(w.uint32(112), m.wallMs);
+    if (m.traceJson) w.uint32(122).string(m.traceJson);
     return w;
   },
   decode(r: Reader, end: number = r.len): Answer {
-    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0, roundTripMs: 0, quorumAgeMs: 0, isRepairing: false, wallMs: 0 };
+    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0, roundTripMs: 0, quorumAgeMs: 0, isRepairing: false, wallMs: 0, traceJson: "" };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
@@ -639,6 +642,9 @@ export const Answer = {
           break;
         case 112:
           m.wallMs = readSigned(r);
+          break;
+        case 122:
+          m.traceJson = r.string();
           break;
         default:
           r.skipType(tag & 7);

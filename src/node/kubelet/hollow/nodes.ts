@@ -1,3 +1,4 @@
+import type { HollowNodeAction, NodeVerb } from "../../../faults/table/index.ts";
 import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.ts";
 import {
   type ApiObject,
@@ -12,9 +13,10 @@ import {
   WorkQueue,
 } from "../../../kube/client/index.ts";
 import type { Random } from "../../../lib/base/index.ts";
-import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
 import { refusePod } from "../allocation/index.ts";
 import { PodAddresses } from "./addresses.ts";
+import { type NodeFault, NodeFaultRefused, NodeFaults } from "./faults.ts";
 import {
   FIRST_LEASE_MS,
   LEASE_RENEW_MS,
@@ -25,8 +27,8 @@ import {
   RENEW_TOGETHER_MS,
   RETRY_MS_MAX,
 } from "./limits.ts";
-import { type HollowNodeSpec, type NodeFacts, nodeLease, nodeObject, nodeStatus } from "./node.ts";
-import { type PodAction, planPod, stateOf } from "./plan.ts";
+import { type HollowNodeSpec, type NodeFacts, nodeLease, nodeObject, nodeStatus, planSettingsChange } from "./node.ts";
+import { countRestarts, hasRunningContainer, type PodAction, planPod, stateOf } from "./plan.ts";
 import { DEFAULT_STAGES, STOP_STATEFUL, type Stage } from "./stages.ts";
 import { HollowTaint } from "./taint.ts";
 
@@ -54,8 +56,11 @@ export interface HollowOptions {
 interface Seen {
   state: string;
   sinceMs: number;
+  restarts?: number;
   readonly ip: string;
   mayBeAwaited?: boolean;
+  /** The pod ran when its node went down. The status shows that once its containers have more restarts than this, or have ended. */
+  nodeEnd?: { readonly verb: "kill" | "stop"; readonly restarts: number };
 }
 
 interface Registered {
@@ -65,6 +70,8 @@ interface Registered {
   statusMs: number;
   renewedMs: number;
   lease: string | undefined;
+  /** The node has returned from a fault, and reports its status at once. */
+  hasReturned?: boolean;
 }
 
 /** Many simulated kubelets in one process: they register nodes, renew their Leases, and move pods through the stages. No containers run. */
@@ -77,7 +84,8 @@ export class HollowNodes {
   /** Those that are not registered yet, and those that are. */
   readonly #joining: WorkQueue;
   readonly #nodes: WorkQueue;
-  readonly #specs: ReadonlyMap<string, HollowNodeSpec>;
+  readonly #faults: NodeFaults;
+  readonly #specs: Map<string, HollowNodeSpec>;
   readonly #registered = new Map<string, Registered>();
   readonly #seen = new Map<string, Seen>();
   readonly #workers: Promise<void>[] = [];
@@ -85,7 +93,6 @@ export class HollowNodes {
   readonly #taint: HollowTaint;
   #nodeLister: Lister<Node> | undefined;
   #onRegistered: (() => void)[] = [];
-  #timers = new Set<Timer>();
 
   constructor(options: HollowOptions) {
     this.#o = options;
@@ -97,6 +104,7 @@ export class HollowNodes {
     this.#pods = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
     this.#joining = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
     this.#nodes = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
+    this.#faults = new NodeFaults(clock, (name, fault) => this.#return(name, fault));
     this.#ips = new PodAddresses(options.nodes[0]?.address ?? "");
     this.#taint = new HollowTaint({ client, clock, log, informers: this.#informers, names: () => this.#registered.keys() });
   }
@@ -150,10 +158,60 @@ export class HollowNodes {
     this.#pods.stop();
     this.#joining.stop();
     this.#nodes.stop();
-    for (const timer of this.#timers) timer.cancel();
+    for (const name of this.#faults.names) this.#faults.forget(name);
     await this.#taint.stop();
     await this.#informers.stop();
     await Promise.all(this.#workers);
+  }
+
+  // ---------------------------------------------------------------- faults
+
+  /** Begins or ends a fault of these nodes, and returns those that have changed. Throws NodeFaultRefused if one of them cannot take it. */
+  act(
+    names: readonly string[],
+    action: HollowNodeAction,
+    { forMs, isDryRun }: { forMs?: number | undefined; isDryRun?: boolean } = {},
+  ): readonly string[] {
+    const unknown = names.find((name) => !this.has(name));
+    if (unknown !== undefined) throw new NodeFaultRefused(`${unknown} is not simulated by this process`);
+    return isDryRun ? this.#faults.plan(names, action) : this.#faults.apply(names, action, forMs);
+  }
+  faultOf(name: string): NodeVerb | undefined {
+    return this.#faults.get(name);
+  }
+  listFailed(): readonly { readonly name: string; readonly fault: NodeVerb; readonly isNotReady: boolean }[] {
+    return this.#faults.names.map((name) => ({
+      name,
+      fault: this.#faults.get(name) as NodeVerb,
+      isNotReady: isMarkedSilent(this.#watchNodes().get(name)),
+    }));
+  }
+  /** Stops simulating a node for good. Its Node object is left to the caller. */
+  forget(name: string): void {
+    this.#faults.forget(name);
+    this.#specs.delete(name);
+    this.#registered.delete(name);
+  }
+  #isActive(name: string): boolean {
+    return this.#specs.has(name) && this.#faults.get(name) === undefined;
+  }
+  #return(name: string, { verb, sinceMs }: NodeFault): void {
+    const nowMs = this.#o.clock.wallMs();
+    const known = this.#registered.get(name);
+    // A kubelet that starts registers its node again, even if the Node was deleted meanwhile.
+    if (known === undefined || verb === "kill" || verb === "stop") this.#joining.add(name);
+    else {
+      known.hasReturned = true;
+      this.#nodes.add(name);
+    }
+    for (const pod of this.bound().filter(({ spec }) => spec.nodeName === name)) {
+      const seen = this.#look(pod, nowMs);
+      // Containers go on working behind a cut, but not while their machine is frozen.
+      if (verb === "pause") seen.sinceMs = Math.min(nowMs, seen.sinceMs + nowMs - sinceMs);
+      else if (verb !== "cut" && hasRunningContainer(pod))
+        Object.assign(seen, { sinceMs: nowMs, nodeEnd: { verb, restarts: countRestarts(pod) } });
+      this.#enqueue(pod);
+    }
   }
 
   // ---------------------------------------------------------------- nodes
@@ -164,10 +222,12 @@ export class HollowNodes {
   }
   /** Registers a node, which is then ready. Its Lease may follow later, when the other nodes have joined. */
   async #join(name: string): Promise<void> {
+    if (!this.#isActive(name)) return;
     await this.#register(this.#specs.get(name) as HollowNodeSpec);
     this.#nodes.addAfter(name, this.#joining.length > 0 ? FIRST_LEASE_MS + this.#o.random.below(LEASE_RENEW_MS) : 0);
   }
   async #tend(name: string): Promise<void> {
+    if (!this.#isActive(name)) return;
     const spec = this.#specs.get(name) as HollowNodeSpec;
     const known = this.#registered.get(name) as Registered;
     const now = this.#o.clock.monotonicMs();
@@ -176,18 +236,15 @@ export class HollowNodes {
     // The node controller learns of slower heartbeats from the Lease, so a node without one has a kubelet's grace period.
     const leaseMs = LEASE_SECONDS * 1_000 * (isFirst ? 1 : factor);
     const wasSilent = now - known.renewedMs > leaseMs || isMarkedSilent(this.#watchNodes().get(name));
-    if (wasSilent || now - known.statusMs >= NODE_STATUS_MS * factor) {
+    if (wasSilent || known.hasReturned || now - known.statusMs >= NODE_STATUS_MS * factor) {
       // Another component may have marked it as not ready meanwhile.
       if (wasSilent) known.since = this.#facts().now;
       known.statusMs = now;
-      await this.#client().unread.patch(
-        name,
-        "strategic",
-        { status: nodeStatus(spec, this.#facts(), known.since) },
-        { subresource: "status" },
-      );
+      const status = nodeStatus(spec, this.#facts(), known.since);
+      await unlessGone(this.#client().unread.patch(name, "strategic", { status }, { subresource: "status" }));
+      known.hasReturned = false;
     }
-    if (!(await this.#renew(name, known))) return;
+    if (!this.#isActive(name) || !(await this.#renew(name, known))) return;
     known.renewedMs = now;
     this.#nodes.addAfter(name, this.#renewalDelayMs(isFirst));
   }
@@ -216,7 +273,7 @@ export class HollowNodes {
     return this.#o.client.resource<Node>(RESOURCES.nodes);
   }
   async #register(spec: HollowNodeSpec): Promise<void> {
-    const taints = await this.#taint.first();
+    const taints = [...(spec.taints ?? []), ...(await this.#taint.first())];
     const facts = this.#facts();
     const object = nodeObject(spec, facts, facts.now);
     const node = await this.#client()
@@ -225,6 +282,12 @@ export class HollowNodes {
         if (!isAlreadyExists(error)) throw error;
         return this.#client().patch(spec.name, "strategic", { status: object.status }, { subresource: "status" });
       });
+    const change = planSettingsChange(spec, node);
+    if (change !== undefined) {
+      // The annotation goes last, so that a retry still finds what to take back.
+      const patched = await this.#client().patch(spec.name, "merge", change.status, { subresource: "status" });
+      await this.#client().patch(spec.name, "merge", planSettingsChange(spec, patched)?.object ?? {});
+    }
     const { uid } = node.metadata;
     const nowMs = this.#o.clock.monotonicMs();
     // Nodes that joined together would all write their status in the same seconds, for good.
@@ -263,23 +326,27 @@ export class HollowNodes {
     const state = stateOf(pod);
     const seen: Seen = this.#seen.get(pod.metadata.uid) ?? { state, sinceMs: nowMs, ip: pod.status?.podIP ?? this.#ips.next() };
     this.#seen.set(pod.metadata.uid, seen);
-    if (seen.state !== state) Object.assign(seen, { state, sinceMs: nowMs });
+    const restarts = countRestarts(pod);
+    // An init container that fails again and again never leaves its state, but each failure begins a new back-off.
+    if (seen.state !== state || (seen.restarts ?? restarts) !== restarts) Object.assign(seen, { state, sinceMs: nowMs });
+    seen.restarts = restarts;
+    if (seen.nodeEnd?.restarts !== restarts || !hasRunningContainer(pod)) delete seen.nodeEnd;
     if (state === "Terminating") seen.mayBeAwaited ??= this.#o.mayBeAwaited?.(pod) ?? true;
     return seen;
   }
   async #work(key: string): Promise<void> {
     const [namespace = "", name = ""] = key.split("/");
     const pod = this.pod(namespace, name);
-    if (pod === undefined) return;
+    if (pod === undefined || !this.#isActive(pod.spec.nodeName ?? "")) return;
     const nowMs = this.#o.clock.wallMs();
     const refusal = this.#refusalOf(pod);
     if (refusal !== undefined) return this.#carryOut(pod, key, { kind: "status", status: { ...refusal, startTime: timeText(nowMs) } });
-    const { sinceMs, ip, mayBeAwaited } = this.#look(pod, nowMs);
+    const { sinceMs, ip, mayBeAwaited, nodeEnd } = this.#look(pod, nowMs);
     const stages = mayBeAwaited === false ? this.#stages.filter((stage) => stage !== STOP_STATEFUL) : this.#stages;
     const hostIp = this.#specs.get(pod.spec.nodeName ?? "")?.address ?? "";
     // A write from the nodes' former process may land late, with another IP. A patch would add this one to it, and be rejected forever.
     const podIp = pod.status?.podIP ?? ip;
-    const action = planPod(pod, stages, { nowMs, sinceMs, now: timeText(nowMs), podIp, hostIp });
+    const action = planPod(pod, stages, { nowMs, sinceMs, now: timeText(nowMs), podIp, hostIp, nodeEnd: nodeEnd?.verb });
     await this.#carryOut(pod, key, action);
   }
   /** A kubelet looks at each new pod itself. Here only those that no scheduler placed: it has looked at all others. */

@@ -1,10 +1,12 @@
 import type { Pod } from "../../../kube/api/index.ts";
 import { backoffMs } from "../../../lib/base/index.ts";
-import { changedResources } from "../config/index.ts";
+import { changedResources, containersOf } from "../config/index.ts";
 import { DEADLINE } from "../plan/index.ts";
+import { CRASH_LOOP, CREATING, type Exit, listStatuses, readViews, type Views, waitsWith } from "./containers.ts";
 import { CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX } from "./limits.ts";
-import type { Next, PodState, Stage } from "./stages.ts";
-import { type ContainerView, type PodView, type StatusFacts, statusOf } from "./status.ts";
+import type { PodState, Stage } from "./stages.ts";
+import { type StatusFacts, statusOf } from "./status.ts";
+import { advance, endAll, listOutdated, RUN, reboot, replace } from "./transitions.ts";
 
 export type PodAction =
   | { readonly kind: "none" }
@@ -18,29 +20,37 @@ export interface PlanFacts extends StatusFacts {
   readonly nowMs: number;
   /** Since when the pod is in its state; wall clock. */
   readonly sinceMs: number;
+  /** The pod's node was killed or stopped while its containers ran, and the status does not show that yet. */
+  readonly nodeEnd?: "kill" | "stop" | undefined;
 }
 
-const CRASH_LOOP = "CrashLoopBackOff";
-const KILLED = 137;
+const KILLED: Exit = { code: 137, reason: "Error" };
+/** A kubelet reports this for containers that it finds dead after its machine has started again. */
+const LOST: Exit = { code: 255, reason: "Unknown" };
+const INTERRUPTED: Exit = { code: 143, reason: "Error" };
 
 /** The pod's state. "Over": only its deletion remains. */
 export function stateOf(pod: Pod): PodState | "Over" {
   const phase = pod.status?.phase ?? "Pending";
   if (phase === "Succeeded" || phase === "Failed") return "Over";
   if (pod.metadata.deletionTimestamp !== undefined) return "Terminating";
-  const first = pod.status?.containerStatuses?.[0]?.state;
-  if (first?.waiting?.reason === CRASH_LOOP) return "Crashed";
-  if (phase === "Running") return "Running";
-  return first === undefined ? "Pending" : "Waiting";
+  const reasons = listStatuses(pod).flatMap(({ state }) => (state?.waiting === undefined ? [] : (state.waiting.reason ?? CREATING)));
+  if (reasons.includes(CRASH_LOOP)) return "Crashed";
+  if (reasons.length > 0) return "Waiting";
+  return phase === "Running" ? "Running" : "Pending";
 }
+
+export const countRestarts = (pod: Pod): number => listStatuses(pod).reduce((sum, { restartCount }) => sum + restartCount, 0);
+export const hasRunningContainer = (pod: Pod): boolean => listStatuses(pod).some(({ state }) => state?.running !== undefined);
 
 /** The next action of a hollow kubelet for a pod. Pure: depends on the stages and the given time. */
 export function planPod(pod: Pod, stages: readonly Stage[], facts: PlanFacts): PodAction {
   const state = stateOf(pod);
   if (state === "Over") return pod.metadata.deletionTimestamp === undefined ? { kind: "none" } : { kind: "remove" };
+  if (facts.nodeEnd !== undefined) return restartWithNode(pod, stages, facts);
   const left = deadlineLeftMs(pod, facts.nowMs);
   if (state === "Terminating" || left === undefined) return planStage(pod, state, stages, facts);
-  if (left <= 0) return exceeded(pod, facts);
+  if (left <= 0) return { kind: "status", status: { ...end(pod, KILLED, facts).status, ...DEADLINE } };
   const action = planStage(pod, state, stages, facts);
   if (action.kind === "none") return { kind: "later", ms: left };
   return action.kind === "later" ? { kind: "later", ms: Math.min(action.ms, left) } : action;
@@ -49,25 +59,54 @@ function deadlineLeftMs({ spec: { activeDeadlineSeconds }, status }: Pod, nowMs:
   if (activeDeadlineSeconds === undefined || status?.startTime === undefined) return undefined;
   return Date.parse(status.startTime) + activeDeadlineSeconds * 1_000 - nowMs;
 }
-function exceeded(pod: Pod, facts: PlanFacts): PodAction {
-  const action = over(pod, { code: KILLED, reason: "Error" }, facts);
-  return action.kind === "status" ? { kind: "status", status: { ...action.status, ...DEADLINE } } : action;
+
+const show = (pod: Pod, views: Views, facts: PlanFacts) => ({ kind: "status", status: statusOf(pod, views, facts) }) as const;
+const end = (pod: Pod, how: Exit, facts: PlanFacts) => show(pod, endAll(pod, readViews(pod, facts.now), how, facts.now), facts);
+const findStage = (pod: Pod, stages: readonly Stage[], state: PodState): Stage | undefined =>
+  stages.find((stage) => stage.from === state && selects(stage, pod));
+
+/** A container that starts again meets the same stage as a new one, so a missing image stays missing. */
+function nextAtStart(pod: Pod, stages: readonly Stage[]): Stage["next"] {
+  const next = findStage(pod, stages, "Pending")?.next ?? RUN;
+  return next.kind === "stays" ? { kind: "waiting", reason: CREATING, message: "" } : next;
+}
+
+function restartWithNode(pod: Pod, stages: readonly Stage[], facts: PlanFacts): PodAction {
+  const isService = (pod.spec.restartPolicy ?? "Always") === "Always";
+  const how = facts.nodeEnd === "kill" ? LOST : isService ? { code: 0, reason: "Completed" } : INTERRUPTED;
+  if (stateOf(pod) === "Terminating") return end(pod, how, facts);
+  const views = reboot(pod, readViews(pod, facts.now), how, facts.now);
+  return show(
+    pod,
+    advance(pod, views, nextAtStart(pod, stages), facts.now, (view) => waitsWith(view, CREATING)),
+    facts,
+  );
 }
 
 function planStage(pod: Pod, state: PodState, stages: readonly Stage[], facts: PlanFacts): PodAction {
   const elapsed = facts.nowMs - facts.sinceMs;
-  if (state === "Crashed") {
-    const left = crashBackoffMs(pod) - elapsed;
-    return left > 0 ? { kind: "later", ms: left } : become(pod, { kind: "running", notReady: [] }, facts);
-  }
-  const stage = stages.find((s) => s.from === state && selects(s, pod));
+  const stage = findStage(pod, stages, state);
   if (state === "Terminating") return terminate(pod, stage, elapsed, facts);
-  if (stage === undefined || stage.next.kind === "stays") return rejudge(pod, facts);
-  if (elapsed < stage.delayMs) {
-    const judged = rejudge(pod, facts);
-    return judged.kind === "none" ? { kind: "later", ms: stage.delayMs - elapsed } : judged;
+  if (listOutdated(pod).length > 0) return show(pod, replace(pod, readViews(pod, facts.now), nextAtStart(pod, stages), facts.now), facts);
+  const isCrashed = state === "Crashed";
+  const next = stage?.next ?? (isCrashed ? nextAfterCrash(pod, stages) : undefined);
+  if (next === undefined || next.kind === "stays") return observeChanges(pod, facts);
+  const left = Math.max(stage?.delayMs ?? 0, isCrashed ? crashBackoffMs(pod) : 0) - elapsed;
+  if (left > 0) {
+    const observed = observeChanges(pod, facts);
+    return observed.kind === "none" ? { kind: "later", ms: left } : observed;
   }
-  return become(pod, stage.next, facts);
+  return show(
+    pod,
+    advance(pod, readViews(pod, facts.now), next, facts.now, isCrashed ? (view) => waitsWith(view, CRASH_LOOP) : undefined),
+    facts,
+  );
+}
+
+/** A container that a stage has failed by name when it started fails again. Any other one runs. */
+function nextAfterCrash(pod: Pod, stages: readonly Stage[]): Stage["next"] {
+  const next = findStage(pod, stages, "Pending")?.next;
+  return next?.kind === "exited" && next.container !== undefined ? next : RUN;
 }
 
 /** A container that does not stop by itself is killed at the end of the grace period. */
@@ -76,102 +115,51 @@ function terminate(pod: Pod, stage: Stage | undefined, elapsed: number, facts: P
   const stopsAfter = stage === undefined || stage.next.kind !== "exited" ? Number.POSITIVE_INFINITY : stage.delayMs;
   const left = Math.min(stopsAfter, graceMs) - elapsed;
   if (left > 0) return { kind: "later", ms: left };
-  const code = stopsAfter <= graceMs && stage?.next.kind === "exited" ? stage.next.code : KILLED;
-  return over(pod, { code, reason: code === 0 ? "Completed" : "Error" }, facts);
+  const code = stopsAfter <= graceMs && stage?.next.kind === "exited" ? stage.next.code : KILLED.code;
+  return end(pod, { code, reason: code === 0 ? "Completed" : "Error" }, facts);
 }
 
-function become(pod: Pod, next: Next, facts: PlanFacts): PodAction {
-  switch (next.kind) {
-    case "running":
-      return show(pod, facts, {
-        phase: "Running",
-        containers: pod.spec.containers.map((c) => ({
-          kind: "running",
-          ready: !next.notReady.includes("*") && !next.notReady.includes(c.name),
-          startedAt: facts.now,
-        })),
-      });
-    case "waiting":
-      return show(pod, facts, { phase: "Pending", containers: pod.spec.containers.map(() => next) });
-    case "exited":
-      return exited(pod, next, facts);
-    default:
-      return { kind: "none" };
-  }
-}
-
-function exited(pod: Pod, { code, reason }: { readonly code: number; readonly reason: string }, facts: PlanFacts): PodAction {
-  const policy = pod.spec.restartPolicy ?? "Always";
-  const restarts = policy === "Always" || (policy === "OnFailure" && code !== 0);
-  if (!restarts) return over(pod, { code, reason }, facts);
-  return show(
-    pod,
-    facts,
-    {
-      phase: "Running",
-      containers: pod.spec.containers.map((c) => ({
-        kind: "waiting",
-        reason: CRASH_LOOP,
-        message: `back-off restarting failed container=${c.name} pod=${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})`,
-      })),
-    },
-    { restarts: restartsOf(pod) + 1, lastEnd: { code, reason, startedAt: startedAt(pod, facts) } },
-  );
-}
-function over(pod: Pod, { code, reason }: { readonly code: number; readonly reason: string }, facts: PlanFacts): PodAction {
-  const ended: ContainerView = { kind: "ended", code, reason, startedAt: startedAt(pod, facts) };
-  return show(pod, facts, { phase: code === 0 ? "Succeeded" : "Failed", containers: pod.spec.containers.map(() => ended) });
-}
-
-function show(
-  pod: Pod,
-  facts: PlanFacts,
-  view: Pick<PodView, "phase" | "containers">,
-  more: Pick<PodView, "restarts" | "lastEnd"> = { restarts: restartsOf(pod), lastEnd: undefined },
-): PodAction {
-  return { kind: "status", status: statusOf(pod, { ...view, ...more }, facts) };
-}
+const readyIn = (conditions: unknown): string | undefined =>
+  (conditions as readonly { type: string; status: string }[] | undefined)?.find(({ type }) => type === "Ready")?.status;
 
 /**
- * Updates the Ready condition: readiness gates are set by others, and pods of a node that seemed dead are marked as not ready. Other resources are
- * given at once.
+ * Reports what needs no restart: a new generation, with its sizes and debug containers, and the Ready condition. Others set readiness
+ * gates, and mark the pods of a silent node as not ready.
  */
-function rejudge(pod: Pod, facts: PlanFacts): PodAction {
-  if (stateOf(pod) !== "Running") return { kind: "none" };
-  const containers = pod.status?.containerStatuses ?? [];
-  const was = pod.status?.conditions?.find((c) => c.type === "Ready")?.status;
-  const hasGates = (pod.spec.readinessGates ?? []).length > 0;
-  if (was === undefined) return { kind: "none" };
-  const isResized = pod.spec.containers.some(({ name, resources = {} }) => {
-    const shown = containers.find((c) => c.name === name)?.resources;
+function observeChanges(pod: Pod, facts: PlanFacts): PodAction {
+  const { metadata, spec, status } = pod;
+  const wasReady = readyIn(status?.conditions);
+  if (status?.containerStatuses === undefined || wasReady === undefined) return { kind: "none" };
+  const statuses = listStatuses(pod);
+  const isResized = containersOf(pod).some(({ name, resources = {} }) => {
+    const shown = statuses.find((one) => one.name === name)?.resources;
     return shown !== undefined && changedResources(resources, shown).length > 0;
   });
-  if (!isResized && !hasGates && (was === "True") === containers.every((c) => c.ready === true)) return { kind: "none" };
-  const views = containers.map(
-    (c): ContainerView => ({
-      kind: "running",
-      ready: c.ready === true,
-      startedAt: c.state?.running?.startedAt ?? facts.now,
-    }),
-  );
-  const action = show(pod, facts, { phase: "Running", containers: views });
-  if (action.kind !== "status") return action;
-  const ready = (action.status["conditions"] as readonly { type: string; status: string }[]).find((c) => c.type === "Ready")?.status;
-  return ready === was && !isResized ? { kind: "none" } : action;
+  const isBehind = isResized || (status.observedGeneration ?? 1) < (metadata.generation ?? 1);
+  if (!isBehind && wasReady === "True" && (spec.readinessGates ?? []).length === 0) return { kind: "none" };
+  const action = show(pod, advance(pod, readViews(pod, facts.now), { kind: "stays" }, facts.now), facts);
+  return isBehind || readyIn(action.status["conditions"]) !== wasReady ? action : { kind: "none" };
 }
 
-function selects({ selector: s }: Stage, pod: Pod): boolean {
+function selects({ selector: s, next, from }: Stage, pod: Pod): boolean {
   const { labels = {}, annotations = {}, ownerReferences = [] } = pod.metadata;
   const has = (wanted: Readonly<Record<string, string>>, given: Readonly<Record<string, string>>): boolean =>
     Object.entries(wanted).every(([key, value]) => given[key] !== undefined && (value === "*" || given[key] === value));
+  const name = next.kind === "stays" ? undefined : next.container;
+  const named = containersOf(pod).filter((container) => container.name === name);
+  const hasEnded = from !== "Pending" && listStatuses(pod).some((one) => one.name === name && one.state?.terminated !== undefined);
+  const images = (name === undefined ? pod.spec.containers : named).map(({ image = "" }) => image);
   return (
+    (name === undefined || (named.length > 0 && !hasEnded)) &&
     has(s.labels, labels) &&
     has(s.annotations, annotations) &&
     (s.endsOnce === undefined || (pod.spec.restartPolicy ?? "Always") !== "Always") &&
     (s.owner === "" || ownerReferences.some((o) => o.controller === true && o.kind === s.owner)) &&
-    (s.imagePrefixes.length === 0 || pod.spec.containers.some((c) => s.imagePrefixes.some((prefix) => (c.image ?? "").startsWith(prefix))))
+    (s.imagePrefixes.length === 0 || images.some((image) => s.imagePrefixes.some((prefix) => image.startsWith(prefix))))
   );
 }
-const restartsOf = (pod: Pod): number => pod.status?.containerStatuses?.[0]?.restartCount ?? 0;
-const startedAt = (pod: Pod, facts: PlanFacts): string => pod.status?.containerStatuses?.[0]?.state?.running?.startedAt ?? facts.now;
-const crashBackoffMs = (pod: Pod): number => backoffMs(Math.max(0, restartsOf(pod) - 1), CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX);
+
+function crashBackoffMs(pod: Pod): number {
+  const counts = listStatuses(pod).flatMap(({ state, restartCount }) => (state?.waiting?.reason === CRASH_LOOP ? restartCount : []));
+  return backoffMs(Math.max(1, ...counts) - 1, CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX);
+}

@@ -1,30 +1,38 @@
 import { Readable } from "node:stream";
+import { type NodeVerb, VERBS } from "../../../faults/table/index.ts";
 import type { Pod } from "../../../kube/api/index.ts";
 import { utf8 } from "../../../lib/base/index.ts";
 import type { ProcessStreams } from "../../cri/api/index.ts";
-import { containersOf } from "../config/index.ts";
+import { allContainersOf } from "../config/index.ts";
 import type { CommandEnd, ContainerRef, NodeRuntime, Refused } from "../server/runtime.ts";
+import { listStatuses } from "./containers.ts";
 
 export interface HollowPods {
   /** A pod of one of these nodes. */
   pod(namespace: string, name: string): Pod | undefined;
   pods(): readonly Pod[];
+  faultOf?(node: string): NodeVerb | undefined;
 }
 
 /** The runtime of hollow nodes: it answers that nothing runs here, and names the requested container. */
 export function hollowRuntime(of: HollowPods, clock: { wallMs(): number }): NodeRuntime {
   const statement = ({ namespace, pod, container }: ContainerRef): string => {
     const found = of.pod(namespace, pod);
-    const image = (found && containersOf(found).find((c) => c.name === container))?.image ?? "";
+    const image = (found && allContainersOf(found).find((c) => c.name === container))?.image ?? "";
     return `hollow node ${found?.spec.nodeName ?? ""}: nothing runs here; pod ${namespace}/${pod} container ${container}, image ${image}\n`;
   };
   return {
     pods: () => of.pods(),
     nodeOf: (namespace, name) => of.pod(namespace, name)?.spec.nodeName,
-    refuses: (ref) => refusal(of.pod(ref.namespace, ref.pod), ref),
+    refuses: (ref) => {
+      const pod = of.pod(ref.namespace, ref.pod);
+      const fault = of.faultOf?.(pod?.spec.nodeName ?? "");
+      if (fault === undefined) return refusal(pod, ref);
+      return { kind: "refused", code: 500, message: `hollow node ${pod?.spec.nodeName} is ${VERBS[fault].participle}` };
+    },
     refusesLogs: ({ namespace, pod: name, container }, { previous }) => {
-      const { containerStatuses = [] } = of.pod(namespace, name)?.status ?? {};
-      if (!previous || (containerStatuses.find((one) => one.name === container)?.restartCount ?? 0) > 0) return undefined;
+      const pod = of.pod(namespace, name);
+      if (!previous || ((pod && listStatuses(pod))?.find((one) => one.name === container)?.restartCount ?? 0) > 0) return undefined;
       return { kind: "refused", code: 400, message: `previous terminated container "${container}" in pod "${name}" not found` };
     },
     logs: (ref, { follow, tailLines, timestamps, limitBytes, stream }) => {
@@ -71,9 +79,9 @@ function refusal(
 ): Refused | undefined {
   if (pod === undefined) return { kind: "refused", code: 404, message: `pod "${name}" not found in namespace "${namespace}"\n` };
   if (container === undefined) return undefined;
-  if (!containersOf(pod).some((c) => c.name === container))
+  if (!allContainersOf(pod).some((c) => c.name === container))
     return { kind: "refused", code: 404, message: `container ${container} not found in pod ${name}_${namespace}\n` };
-  const status = [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].find((s) => s.name === container);
+  const status = listStatuses(pod).find((s) => s.name === container);
   const waiting =
     status === undefined ? "ContainerCreating" : status.state?.waiting && (status.state.waiting.reason ?? "ContainerCreating");
   if (waiting === undefined || (status?.restartCount ?? 0) > 0) return undefined;

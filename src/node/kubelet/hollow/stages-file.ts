@@ -19,7 +19,12 @@ export class StageError extends Error {
 export const API_VERSION = "trimast.dev/v1alpha1";
 export const EXIT_CODE_MAX = 255;
 /** Maps each key of `spec.next` to the keys that it may contain. With `stays`, the pod remains in its current state. */
-const NEXT_KEYS = { running: ["notReady"], waiting: ["reason", "message"], exited: ["code", "reason"], stays: [] } as const;
+const NEXT_KEYS = {
+  running: ["notReady", "container"],
+  waiting: ["reason", "message", "container"],
+  exited: ["code", "reason", "container"],
+  stays: [],
+} as const;
 export const NEXT_KINDS = ["running", "waiting", "exited", "stays"] as const;
 /** Matches `true`, including YAML 1.1's other spellings of it. */
 const YAML_TRUE = /^(?:true|yes|y|on)$/i;
@@ -91,14 +96,18 @@ function readNext(file: YamlFile, spec: YAMLMap): Next {
   // The value `true`, as in `stays: true` or `running: true`, is short for an empty mapping, so every field gets its default.
   const fields = isScalar(node) && YAML_TRUE.test(String(node.value)) ? new YAMLMap() : readSection(file, next, kind, NEXT_KEYS[kind]);
   const reason = readString(file, fields, "reason");
+  const container = readString(file, fields, "container");
+  if (container !== undefined && spec.get("from") === "Terminating")
+    throw errorAt(file, fields.get("container", true), "container: a terminating pod stops as a whole, so leave it out");
+  const target = container === undefined ? {} : { container };
   switch (kind) {
     case "running":
-      return { kind, notReady: readStrings(file, fields, "notReady") };
+      return { kind, notReady: readStrings(file, fields, "notReady"), ...target };
     case "waiting":
-      return { kind, reason: reason ?? "ImagePullBackOff", message: readString(file, fields, "message") ?? "" };
+      return { kind, reason: reason ?? "ImagePullBackOff", message: readString(file, fields, "message") ?? "", ...target };
     case "exited": {
       const code = readExitCode(file, fields);
-      return { kind, code, reason: reason ?? (code === 0 ? "Completed" : "Error") };
+      return { kind, code, reason: reason ?? (code === 0 ? "Completed" : "Error"), ...target };
     }
     default:
       return { kind };

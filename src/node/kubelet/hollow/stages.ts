@@ -4,14 +4,17 @@ import { STATEFUL_TERMINATION_MS } from "../plan/index.ts";
 export const POD_STATES = ["Pending", "Waiting", "Running", "Crashed", "Terminating"] as const;
 export type PodState = (typeof POD_STATES)[number];
 
-/** What becomes of a pod in a state that a stage selects. */
+/**
+ * What becomes of a pod in a state that a stage selects. With `container`, the stage selects only pods that have a container, an init
+ * container or a sidecar of that name, and concerns only that one. An init container that is "running" never finishes.
+ */
 export type Next =
   /** Containers run; `notReady`: those of these names never pass their probes ("*": all). */
-  | { readonly kind: "running"; readonly notReady: readonly string[] }
+  | { readonly kind: "running"; readonly notReady: readonly string[]; readonly container?: string }
   /** An image that cannot be pulled, a config map that is missing. */
-  | { readonly kind: "waiting"; readonly reason: string; readonly message: string }
+  | { readonly kind: "waiting"; readonly reason: string; readonly message: string; readonly container?: string }
   /** All containers end; the restart policy says what follows. */
-  | { readonly kind: "exited"; readonly code: number; readonly reason: string }
+  | { readonly kind: "exited"; readonly code: number; readonly reason: string; readonly container?: string }
   /** Nothing happens any more: it stays so. */
   | { readonly kind: "stays" };
 

@@ -1,4 +1,14 @@
 import type { Container, Pod, PodCondition } from "../../../kube/api/index.ts";
+import {
+  type ContainerState,
+  type ContainerView,
+  type Ended,
+  isInitialized,
+  isSidecar,
+  phaseOf,
+  type Views,
+  viewOf,
+} from "./containers.ts";
 
 /** What is put into a pod's status, in the words of a kubelet. */
 export interface StatusFacts {
@@ -7,126 +17,122 @@ export interface StatusFacts {
   readonly podIp: string;
   readonly hostIp: string;
 }
-/** How a container stands. */
-export type ContainerView =
-  | { readonly kind: "waiting"; readonly reason: string; readonly message?: string }
-  | { readonly kind: "running"; readonly ready: boolean; readonly startedAt: string }
-  | { readonly kind: "ended"; readonly code: number; readonly reason: string; readonly startedAt: string };
-export interface PodView {
-  readonly phase: "Pending" | "Running" | "Succeeded" | "Failed";
-  readonly containers: readonly ContainerView[];
-  readonly restarts: number;
-  /** How the last run ended, where a container was restarted. */
-  readonly lastEnd: { readonly code: number; readonly reason: string; readonly startedAt: string } | undefined;
-}
 type Fields = Readonly<Record<string, unknown>>;
+type Phase = ReturnType<typeof phaseOf>;
 
-const isSidecar = (c: Container): boolean => c.restartPolicy === "Always";
-
-export function statusOf(pod: Pod, view: PodView, facts: StatusFacts): Fields {
-  const { podIp, hostIp } = facts;
-  const ip = pod.spec.hostNetwork === true ? hostIp : podIp;
-  const address = view.phase === "Pending" ? {} : { podIP: ip, podIPs: [{ ip }] };
+export function statusOf(pod: Pod, views: Views, { now, podIp, hostIp }: StatusFacts): Fields {
+  const { hostNetwork, containers, initContainers = [], ephemeralContainers = [], resources } = pod.spec;
+  const phase = phaseOf(pod, views);
+  const ip = hostNetwork === true ? hostIp : podIp;
+  const hasSandbox =
+    phase !== "Pending" || [...views.values()].some(({ state, lastEnd }) => state.kind !== "waiting" || lastEnd !== undefined);
+  const isStarted = isInitialized(pod, views);
   return {
-    phase: view.phase,
+    phase,
     observedGeneration: pod.metadata.generation ?? 1,
-    startTime: pod.status?.startTime ?? facts.now,
+    startTime: pod.status?.startTime ?? now,
     hostIP: hostIp,
     hostIPs: [{ ip: hostIp }],
-    ...address,
-    conditions: conditionsOf(pod, view, facts.now),
-    containerStatuses: pod.spec.containers.map((c, i) => containerStatus(c, view.containers[i] as ContainerView, view, facts.now)),
-    ...(pod.spec.initContainers?.length
-      ? { initContainerStatuses: pod.spec.initContainers.map((c) => initStatus(c, view, facts.now)) }
-      : {}),
+    ...(hasSandbox && { podIP: ip, podIPs: [{ ip }] }),
+    ...(resources !== undefined && hasSandbox && { resources, allocatedResources: resources.requests ?? {} }),
+    conditions: conditionsOf(pod, views, { phase, hasSandbox, now }),
+    containerStatuses: containers.map((container) => containerStatus(container, viewOf(views, container))),
+    ...(initContainers.length > 0 && {
+      initContainerStatuses: initContainers.map((container) => initStatus(container, viewOf(views, container), isStarted)),
+    }),
+    ...(ephemeralContainers.length > 0 && {
+      ephemeralContainerStatuses: ephemeralContainers.map(({ name }) => containerStatus({ name }, viewOf(views, { name }))),
+    }),
   };
 }
 
-function stateOf(view: ContainerView, now: string): Fields {
-  switch (view.kind) {
+const terminated = ({ code, reason, startedAt, finishedAt }: Ended): Fields => ({
+  terminated: { exitCode: code, reason, startedAt, finishedAt },
+});
+
+function stateOf(state: ContainerState): Fields {
+  switch (state.kind) {
     case "waiting":
-      return { waiting: { reason: view.reason, ...(view.message ? { message: view.message } : {}) } };
+      return { waiting: { reason: state.reason, ...(state.message ? { message: state.message } : {}) } };
     case "running":
-      return { running: { startedAt: view.startedAt } };
+      return { running: { startedAt: state.startedAt } };
     default:
-      return { terminated: { exitCode: view.code, reason: view.reason, startedAt: view.startedAt, finishedAt: now } };
+      return terminated(state);
   }
 }
-function containerStatus(c: Container, own: ContainerView, view: PodView, now: string): Fields {
-  const runs = own.kind === "running";
-  const last = view.lastEnd;
+function containerStatus(c: Pick<Container, "name"> & Partial<Container>, { state, image, restarts, lastEnd }: ContainerView): Fields {
+  const runs = state.kind === "running";
+  const hasRun = state.kind !== "waiting" || lastEnd !== undefined;
   const { limits, requests } = c.resources ?? {};
   return {
     name: c.name,
     // Without them the API takes the node for one that cannot resize.
     ...(requests === undefined ? {} : { allocatedResources: requests }),
     ...(runs ? { resources: { ...(limits === undefined ? {} : { limits }), ...(requests === undefined ? {} : { requests }) } } : {}),
-    image: c.image ?? "",
-    imageID: own.kind === "waiting" && last === undefined ? "" : `hollow://${c.image ?? ""}`,
-    ...(own.kind === "waiting" && last === undefined ? {} : { containerID: `hollow://${c.name}` }),
-    ready: runs && own.ready,
+    image,
+    imageID: hasRun ? `hollow://${image}` : "",
+    // Operators that update pods in place recognize a restart by the new ID.
+    ...(hasRun && { containerID: `hollow://${c.name}${restarts === 0 ? "" : `-${restarts}`}` }),
+    ready: runs && state.ready,
     started: runs,
-    restartCount: view.restarts,
-    state: stateOf(own, now),
-    lastState:
-      last === undefined ? {} : { terminated: { exitCode: last.code, reason: last.reason, startedAt: last.startedAt, finishedAt: now } },
+    restartCount: restarts,
+    state: stateOf(state),
+    lastState: lastEnd === undefined ? {} : terminated(lastEnd),
   };
 }
-/** Init containers are over as soon as the others begin; side cars run with them. */
-function initStatus(c: Container, view: PodView, now: string): Fields {
-  const image = { name: c.name, image: c.image ?? "", imageID: `hollow://${c.image ?? ""}`, restartCount: 0, lastState: {} };
-  if (view.phase === "Pending")
-    return { ...image, imageID: "", ready: false, started: false, state: { waiting: { reason: "PodInitializing" } } };
-  const runs = isSidecar(c) && view.phase === "Running";
-  const state = runs
-    ? { running: { startedAt: now } }
-    : { terminated: { exitCode: 0, reason: "Completed", startedAt: now, finishedAt: now, containerID: `hollow://${c.name}` } };
-  return { ...image, containerID: `hollow://${c.name}`, ready: true, started: runs, state };
+/** An init container counts as ready once it has succeeded. A sidecar that holds up the pod has not passed its startup probe. */
+function initStatus(c: Container, view: ContainerView, isPodInitialized: boolean): Fields {
+  const { state } = view;
+  const isHoldingUp = isSidecar(c) && !isPodInitialized && state.kind === "running" && !state.ready;
+  const hasSucceeded = !isSidecar(c) && state.kind === "ended" && state.code === 0;
+  return { ...containerStatus(c, view), ...(hasSucceeded && { ready: true }), ...(isHoldingUp && { started: false }) };
 }
 
 type Verdict = Omit<PodCondition, "lastProbeTime" | "lastTransitionTime">;
-function sandboxReadiness({ phase }: PodView): Omit<Verdict, "type"> {
-  if (phase === "Running") return { status: "True" };
-  return {
-    status: "False",
-    reason: "PodSandboxNotReady",
-    message: phase === "Pending" ? "no pod sandbox exists" : "pod sandbox is not ready",
-  };
+function sandboxReadiness(phase: Phase, hasSandbox: boolean): Omit<Verdict, "type"> {
+  if (hasSandbox && (phase === "Running" || phase === "Pending")) return { status: "True" };
+  return { status: "False", reason: "PodSandboxNotReady", message: hasSandbox ? "pod sandbox is not ready" : "no pod sandbox exists" };
 }
-function conditionsOf(pod: Pod, view: PodView, now: string): readonly Fields[] {
-  const waits = view.phase === "Pending";
-  const containersReady = readiness(pod, view);
+function conditionsOf(
+  pod: Pod,
+  views: Views,
+  { phase, hasSandbox, now }: { phase: Phase; hasSandbox: boolean; now: string },
+): readonly Fields[] {
+  const containersReady = readiness(pod, views, phase);
   const all: Verdict[] = [
-    { type: "PodReadyToStartContainers", ...sandboxReadiness(view) },
-    initialized(pod, view, waits),
+    { type: "PodReadyToStartContainers", ...sandboxReadiness(phase, hasSandbox) },
+    initialized(pod, views, phase),
     { type: "Ready", ...gated(pod, containersReady) },
     { type: "ContainersReady", ...containersReady },
   ];
-  return all.map((c) => {
+  const observedGeneration = pod.metadata.generation ?? 1;
+  const own = all.map((c) => {
     const before = pod.status?.conditions?.find((b) => b.type === c.type);
     const since = before?.status === c.status ? (before.lastTransitionTime ?? now) : now;
     // null removes the text of an earlier state.
     const words = { reason: c.reason ?? null, message: c.message ?? null };
-    return { observedGeneration: pod.metadata.generation ?? 1, lastProbeTime: null, lastTransitionTime: since, ...c, ...words };
+    return { observedGeneration, lastProbeTime: null, lastTransitionTime: since, ...c, ...words };
   });
+  // `kubectl wait` ignores a condition whose generation is behind the pod's.
+  const scheduled = pod.status?.conditions?.find(({ type }) => type === "PodScheduled");
+  return scheduled !== undefined && observedGeneration > 1 ? [...own, { ...scheduled, observedGeneration }] : own;
 }
-function initialized(pod: Pod, view: PodView, waits: boolean): Verdict {
-  const names = (pod.spec.initContainers ?? []).map((c) => c.name);
-  if (waits && names.length > 0)
-    return {
-      type: "Initialized",
-      status: "False",
-      reason: "ContainersNotInitialized",
-      message: `containers with incomplete status: [${names.join(" ")}]`,
-    };
-  return { type: "Initialized", status: "True", ...(view.phase === "Succeeded" ? { reason: "PodCompleted" } : {}) };
+function initialized(pod: Pod, views: Views, phase: Phase): Verdict {
+  if (isInitialized(pod, views))
+    return { type: "Initialized", status: "True", ...(phase === "Succeeded" ? { reason: "PodCompleted" } : {}) };
+  const incomplete = (pod.spec.initContainers ?? []).filter((c) => {
+    const { state } = viewOf(views, c);
+    return isSidecar(c) ? !(state.kind === "running" && state.ready) : !(state.kind === "ended" && state.code === 0);
+  });
+  const message = `containers with incomplete status: [${incomplete.map((c) => c.name).join(" ")}]`;
+  return { type: "Initialized", status: "False", reason: "ContainersNotInitialized", message };
 }
-function readiness(pod: Pod, view: PodView): Omit<Verdict, "type"> {
-  if (view.phase === "Succeeded") return { status: "False", reason: "PodCompleted" };
-  if (view.phase === "Failed") return { status: "False", reason: "PodFailed" };
-  const unready = pod.spec.containers.filter((_, i) => {
-    const own = view.containers[i];
-    return !(own?.kind === "running" && own.ready);
+function readiness(pod: Pod, views: Views, phase: Phase): Omit<Verdict, "type"> {
+  if (phase === "Succeeded") return { status: "False", reason: "PodCompleted" };
+  if (phase === "Failed") return { status: "False", reason: "PodFailed" };
+  const unready = [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers].filter((c) => {
+    const { state } = viewOf(views, c);
+    return !(state.kind === "running" && state.ready);
   });
   if (unready.length === 0) return { status: "True" };
   return {

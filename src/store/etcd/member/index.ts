@@ -11,6 +11,7 @@ export { beginIncarnation } from "./membership/new-incarnation.ts";
 export { type Deadlock, describeDeadlock } from "./membership/quorum-monitor.ts";
 export type { AuthParts, AutoCompaction, MemberConfig, MemberDeps, Tokens } from "./options.ts";
 export { MemberApi } from "./requests/api.ts";
+export { TRACE_FETCH_MS_MAX } from "./requests/write-traces.ts";
 export { RULES, type Rule } from "./rules.ts";
 export type { Sha256 } from "./snapshots/backup.ts";
 export { readHardStateRecord } from "./start/hard-state-file.ts";

@@ -1,11 +1,9 @@
-import { hexId, NO_MEMBER } from "../../../lib/base/index.ts";
-import type { Log } from "../../../lib/host/index.ts";
+import { NO_MEMBER } from "../../../lib/base/index.ts";
 import type { RaftStatus } from "../../raft/types.ts";
 import type { MemberCounters } from "./counters.ts";
 
 /** Leader, term and role as raft last reported them, and since when. */
 export class Leadership {
-  readonly #log: Log;
   readonly #counters: MemberCounters;
   readonly #observers = new Set<(status: RaftStatus) => void>();
   #status: RaftStatus;
@@ -14,10 +12,9 @@ export class Leadership {
   /** This member was asked to hand over, and its role has not changed since. */
   isTransferring = false;
 
-  constructor(status: RaftStatus, options: { readonly nowMs: number; readonly log: Log; readonly counters: MemberCounters }) {
+  constructor(status: RaftStatus, options: { readonly nowMs: number; readonly counters: MemberCounters }) {
     this.#status = status;
     this.#leaderlessSinceMs = options.nowMs;
-    this.#log = options.log;
     this.#counters = options.counters;
   }
 
@@ -51,10 +48,8 @@ export class Leadership {
     for (const run of [...this.#observers]) run(status);
   }
   #leaderChanged(nowMs: number): void {
-    const { term, leader } = this.#status;
     if (this.isLeaderKnown) this.#counters.leaderChanges++;
     else this.#leaderlessSinceMs = nowMs;
-    this.#log.info(this.isLeaderKnown ? "has a leader" : "lost the leader", { term, leader: hexId(leader) });
   }
 
   observe(run: (status: RaftStatus) => void): { stop(): void } {

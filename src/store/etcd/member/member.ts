@@ -25,6 +25,7 @@ import { QuorumMonitor } from "./membership/quorum-monitor.ts";
 import { Removal } from "./membership/removal.ts";
 import type { MemberDeps } from "./options.ts";
 import { answerCall } from "./peer-calls.ts";
+import { RaftHistory } from "./raft-history.ts";
 import { Gate } from "./requests/gate.ts";
 import { Proposals } from "./requests/proposals.ts";
 import { QuotaGate } from "./requests/quota-gate.ts";
@@ -32,6 +33,7 @@ import { Reads } from "./requests/reads.ts";
 import type { Waiters } from "./requests/waiters.ts";
 import type { MemberWatchStream } from "./requests/watch.ts";
 import { WatchStreams } from "./requests/watch-streams.ts";
+import { WriteTraces } from "./requests/write-traces.ts";
 import { Checkpoints } from "./snapshots/checkpoints.ts";
 import { Installation } from "./snapshots/installation.ts";
 import { SnapshotReceiver } from "./snapshots/snapshot-receiver.ts";
@@ -81,6 +83,8 @@ export class StoreMember {
   readonly incarnation: IncarnationTracker;
   readonly handshakeRejections: HandshakeRejectionHandler;
   readonly counters: MemberCounters = newCounters();
+  readonly history: RaftHistory = new RaftHistory(this);
+  readonly traces: WriteTraces = new WriteTraces(this);
   readonly #store: StateStore;
   readonly #wal: Wal;
   readonly #promise: HardStateFile;
@@ -140,7 +144,7 @@ export class StoreMember {
     this.#removal = new Removal(host, parts.removed);
     const loop = this.#createLoop(fatal);
     this.#loop = loop;
-    this.#leadership = new Leadership(raft.status(), { nowMs: clock.monotonicMs(), log, counters });
+    this.#leadership = new Leadership(raft.status(), { nowMs: clock.monotonicMs(), counters });
     this.#quotaGate = managesQuota ? new QuotaGate(this, () => loop.wake()) : undefined;
     this.#proposals = this.#createProposals(origin);
     this.waiters = this.#proposals.waiters;
@@ -197,12 +201,14 @@ export class StoreMember {
   }
 
   #createTurn(shared: SharedParts, origin: number, hardState: HardState): Turn {
-    const { peers, reads, lessor } = this;
+    const { peers, reads, lessor, history, traces } = this;
     const parts: TurnParts = {
       ...shared,
       peers,
       reads,
       lessor,
+      history,
+      traces,
       applier: this.#createApplier(origin),
       proposals: this.#proposals,
       watches: this.#watches,
@@ -592,7 +598,7 @@ export class StoreMember {
   async #handOver(): Promise<void> {
     const heir = this.#handover.pickTransferee();
     if (heir === undefined) return;
-    this.parts.host.log.info("handing over the leadership", { to: hexId(heir), why: "the member stops" });
+    this.parts.host.log.info("handing over the leadership", { to: this.history.nameOf(heir), why: "the member stops" });
     const done = new Promise<void>((resolve) => {
       const watch = this.observe((s) => {
         if (s.role === "leader") return;
@@ -626,6 +632,7 @@ export class StoreMember {
   }
 
   #membersChanged(): void {
+    this.history.rememberNames();
     const members = this.state.members.list();
     const list = members.length > 0 || this.parts.config.waitsForPeers ? members : this.parts.config.seeds;
     this.peers.setMembers(list.map((m) => ({ id: m.id, urls: m.peerUrls })));

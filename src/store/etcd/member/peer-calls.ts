@@ -23,6 +23,7 @@ export interface AnswerPort extends RenewalPort, HashPort, RoundTripDeps {
   readonly peers: Pick<Peers, "call" | "isUp">;
   readonly quorum: { readonly ageMs: number };
   readonly repairing: string | undefined;
+  readonly traces: { answer(call: Call): AnswerInit };
   promoteHere(id: MemberId): Promise<void>;
   spotCheckHere(call: Call): AnswerInit;
 }
@@ -49,6 +50,9 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
     }
     case CallKind.SPOT_CHECK:
       return member.spotCheckHere(call);
+    case CallKind.TRACE_BEGIN:
+    case CallKind.TRACE_END:
+      return member.traces.answer(call);
     case CallKind.PROMOTE:
       await member.promoteHere(memberId(call.id));
       return {};

@@ -7,10 +7,12 @@ import type { Leadership } from "./leadership.ts";
 import type { Lessor } from "./lessor.ts";
 import type { LogWriter } from "./log-writer.ts";
 import type { Loop } from "./loop.ts";
+import type { RaftHistory } from "./raft-history.ts";
 import type { Proposals } from "./requests/proposals.ts";
 import type { Reads } from "./requests/reads.ts";
 import type { Waiter } from "./requests/waiters.ts";
 import type { WatchStreams } from "./requests/watch-streams.ts";
+import type { WriteTraces } from "./requests/write-traces.ts";
 import type { Checkpoints } from "./snapshots/checkpoints.ts";
 import { isCorruptionError, type StateStore } from "./state-store.ts";
 
@@ -29,6 +31,8 @@ export interface TurnParts {
   readonly watches: Pick<WatchStreams, "changed" | "catchUp">;
   readonly checkpoints: Pick<Checkpoints, "applied" | "startIfDue">;
   readonly counters: MemberCounters;
+  readonly history: Pick<RaftHistory, "record">;
+  readonly traces: Pick<WriteTraces, "isTracing" | "observe">;
   /** Starts a stream to a member that is too far behind for the log. */
   readonly sendSnapshot: (peer: MemberId) => void;
   /** Called if the leader has a different entry at an index that is committed here. */
@@ -51,7 +55,7 @@ export class Turn {
   }
 
   run(events: RaftEvent[], nowMs: number): void {
-    const { raft, proposals, reads, leadership, checkpoints, counters } = this.#parts;
+    const { raft, proposals, reads, leadership, checkpoints, counters, traces } = this.#parts;
     counters.turns++;
     const batch = proposals.addBatch(events, leadership.status);
     const round = reads.nextRound(nowMs);
@@ -59,6 +63,7 @@ export class Turn {
     if (events.length > 0) {
       const effects = raft.stepAll(events);
       check(effects.installSnapshot === null, "snapshots are offered to raft by the installation alone");
+      if (traces.isTracing) traces.observe(events, effects, batch);
       this.perform(effects, batch, nowMs);
     }
     this.#proposeDecisions(nowMs);
@@ -98,6 +103,7 @@ export class Turn {
     if (effects.persist?.hardState) this.#hardState = effects.persist.hardState;
     writer.write(effects.persist, effects.sendAfterPersist);
     if (effects.sendNow.length > 0) peers.send(effects.sendNow);
+    if (effects.decisions !== undefined) this.#parts.history.record(effects.decisions);
     if (effects.status !== null) this.#updateStatus(effects.status, nowMs);
     if (effects.apply.length > 0) this.#apply(effects.apply, nowMs);
     for (const read of effects.reads) reads.answered(read.context, read.index, state.appliedIndex);

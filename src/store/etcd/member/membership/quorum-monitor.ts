@@ -132,13 +132,21 @@ export class QuorumMonitor {
     const hasIntactMajority = voterCount - incomplete.length >= majority(voterCount);
     // There is no deadlock if all voters respond and a majority has all its data. A sole voter has no other voter to wait for.
     const isElectionMerelySlow = silent.length === 0 && (voterCount === 1 || hasIntactMajority);
-    this.#report(isElectionMerelySlow ? undefined : { silent: silent.sort(), incomplete: incomplete.sort() });
+    this.#report(isElectionMerelySlow ? undefined : { silent: silent.sort(), incomplete: incomplete.sort() }, voterCount);
   }
 
-  #report(deadlock: Deadlock | undefined): void {
+  #report(deadlock: Deadlock | undefined, voterCount: number): void {
     const previousDescription = this.#deadlock && describeDeadlock(this.#deadlock);
     this.#deadlock = deadlock;
     if (deadlock === undefined || describeDeadlock(deadlock) === previousDescription) return;
+    if (deadlock.silent.length >= majority(voterCount))
+      return this.#member.parts.host.log.warn(
+        `this member reaches no majority, which may have a leader without it: ${describeDeadlock(deadlock)}`,
+        {
+          waitsFor: deadlock.silent.join(),
+          fix: "start them, or repair the network. If they are permanently lost, see trimast explain TE0401",
+        },
+      );
     // `trimast explain` prints the documentation of an error code, and TE0401 is "no quorum".
     const lastResort =
       "restore a backup, or continue with a single member (see trimast explain TE0401). Writes missing from that backup or member are lost";

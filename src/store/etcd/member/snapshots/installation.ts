@@ -124,6 +124,5 @@ export class Installation {
     checkpoints.stateReplaced();
     stateReplaced();
     counters.snapshotsInstalled++;
-    parts.host.log.info("installed a snapshot", { index: applied.index, revision: state.mvcc.revision() });
   }
 }

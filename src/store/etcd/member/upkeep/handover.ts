@@ -1,4 +1,4 @@
-import { hexId, type MemberId } from "../../../../lib/base/index.ts";
+import type { MemberId } from "../../../../lib/base/index.ts";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
 import type { Raft } from "../../../raft/types.ts";
 import { ETCD_ERRORS } from "../../api/index.ts";
@@ -12,6 +12,7 @@ import { majorityRoundTripMs, type RoundTripDeps } from "./round-trips.ts";
 export interface LeaderTransferDeps extends RoundTripDeps, LeadershipPort, Pick<StatePort, "state"> {
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly raft: Pick<Raft, "membership" | "progress" | "status">;
+  readonly history: { nameOf(id: MemberId): string };
   /** With `isEager`, the transferee is told to campaign once it has been sent the whole log, even before it acknowledges it. */
   transferLeadership(to: MemberId, how?: { readonly isEager: boolean }): void;
 }
@@ -151,7 +152,7 @@ export class LeaderTransferMonitor {
 
   #transferTo(transferee: MemberId | undefined, why: string): void {
     if (transferee === undefined) return;
-    this.#member.parts.host.log.warn("handing over the leadership", { to: hexId(transferee), why });
+    this.#member.parts.host.log.warn("handing over the leadership", { to: this.#member.history.nameOf(transferee), why });
     this.#member.transferLeadership(transferee, { isEager: true });
   }
 }

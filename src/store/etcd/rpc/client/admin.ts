@@ -1,3 +1,4 @@
+import { PutResponse } from "../../../../lib/wire/gen/etcd-rpc.ts";
 import {
   AdminService,
   type BackUpResponse,
@@ -5,9 +6,14 @@ import {
   type LeaveResponse,
   type StatusResponse,
 } from "../../../../lib/wire/gen/trimast-admin.ts";
-import type { CallContext } from "../../api/index.ts";
+import type { WriteTrace } from "../../../raft/story/index.ts";
+import type { CallContext, PutRequest, PutResult, WithHeader } from "../../api/index.ts";
+import { encodeRequest, toHeader, toPutResult } from "../../codec/index.ts";
 import type { RemoteOptions } from "./client.ts";
 import { Connection } from "./connection.ts";
+
+/** A put that has timed out has a trace too, and the text of its error. */
+export type TracedPut = { readonly trace: WriteTrace } & ({ readonly result: WithHeader<PutResult> } | { readonly error: string });
 
 const RETRYABLE = true;
 const NOT_RETRYABLE = false;
@@ -29,6 +35,18 @@ export class RemoteAdmin {
 
   status(context: CallContext): Promise<StatusResponse> {
     return this.#connection.unary(AdminService.status, context, {}, RETRYABLE);
+  }
+
+  raft(context: CallContext): Promise<StatusResponse> {
+    return this.#connection.unary(AdminService.raft, context, {}, RETRYABLE);
+  }
+
+  async tracePut(context: CallContext, request: PutRequest): Promise<TracedPut> {
+    const response = await this.#connection.unary(AdminService.tracePut, context, { put: encodeRequest(request) }, NOT_RETRYABLE);
+    const trace = JSON.parse(response.traceJson) as WriteTrace;
+    if (response.error !== "") return { trace, error: response.error };
+    const put = PutResponse.from(response.put);
+    return { trace, result: { ...toPutResult(put), header: toHeader(put.header) } };
   }
 
   async restart(context: CallContext): Promise<void> {
