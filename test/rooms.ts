@@ -1182,6 +1182,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "testing/cluster": {
     may: [
+      "master/backups",
+      "operations/member-data",
       "store/raft/story",
       "store/etcd/checked",
       "kube/client/public",
@@ -1409,6 +1411,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "node/lifecycle": { may: ["cluster/directory", "node/containers", "cluster/processes"], node: true },
   "operations/member-data": {
     may: [
+      "control-plane/apiserver",
+      "kube/meta/release",
+      "lib/host/text",
+      "operations/base",
       "cluster/membership",
       "cluster/lock",
       "cluster/directory",

@@ -302,6 +302,12 @@ export const ERRORS = {
     "The files of PVCs are saved in a `.volumes` archive next to the snapshot. The archive is damaged or belongs to another snapshot, or the data directory already contains these volumes.",
     "move FILE.volumes away to restore the cluster without its volumes",
   ),
+  TE0606: defineError(
+    EXIT.failed,
+    "the backup's encryption key is missing",
+    "The backup has objects that were encrypted at rest, and the cluster's `encryptionConfig` cannot decrypt them. Nothing was written.",
+    "set spec.encryptionConfig to a file with the backup's keys, and pass that configuration to up or run with --config FILE",
+  ),
   TE0701: defineError(
     EXIT.usage,
     "the etcd flag is not supported yet",

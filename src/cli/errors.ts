@@ -89,6 +89,7 @@ const OF_REASON = {
   clusterBackupUnreadable: "TE0603",
   recordingUnreadable: "TE0604",
   volumesFailed: "TE0605",
+  backupKeyMissing: "TE0606",
   etcdFlagUnsupported: "TE0701",
   etcdFlagUnknown: "TE0702",
   etcdFlagConflict: "TE0703",

@@ -92,6 +92,7 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
     .option("--setup <file>", "commands that run once before the program starts, such as those that apply its CRDs")
     .option("--before-each <command>", "resets state outside the cluster before each run; $TRIMAST_TRY_DIR is the run's own folder")
     .option("--check <command>", "verifies the result of each run; the run fails if this command keeps failing")
+    .option("--from <file>", "start with the data of this backup, before --setup")
     .option(
       "--for <deployment/name>",
       "give the program the account, environment, volumes and webhooks of a Deployment that --setup installs",

@@ -84,6 +84,7 @@ const describesCluster = (command: Command): Command =>
     .option("--runtime <containers>", "containers: a node on this machine that runs pods, without a container engine")
     .option("--container-nodes <n>", "with --runtime: how many such nodes there are on this machine (default: 1)")
     .option("--images <files...>", "with --runtime: image archives or OCI layouts that pods may use")
+    .option("--from <file>", "create the cluster with the data of this backup; it gets its own keys and free ports")
     .addOption(kubernetesOption())
     .option("--dual-stack", "give Services and pods IPv6 addresses too; cannot be undone")
     .option("--scheduler-config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")

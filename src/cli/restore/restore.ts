@@ -74,15 +74,19 @@ export async function importData(
   return printRestored(imported, flags, out);
 }
 
+/** --config and --masters request a different configuration for the new cluster. */
+export async function readRestoreRequest(flags: ClusterFlags): Promise<RestoreDestination["requestedCluster"]> {
+  if (!hasConfigOrMastersOption(flags)) return undefined;
+  const { isFromUserFile, ...source } = await readRequestedCluster(flags);
+  return { ...source, isFromFile: isFromUserFile };
+}
+
 const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestination> => ({
   dataDir: flags.dataDir,
   from: flags.from,
   member: flags.name,
   wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", EMPTY_ENV)),
-  // --config and --masters request a different configuration for the new cluster.
-  requestedCluster: hasConfigOrMastersOption(flags)
-    ? await readRequestedCluster(flags).then(({ isFromUserFile, ...source }) => ({ ...source, isFromFile: isFromUserFile }))
-    : undefined,
+  requestedCluster: await readRestoreRequest(flags),
   // If the restore is interrupted, the next startup tells the user to repeat this command.
   command: formatCommandLine(),
 });

@@ -59,6 +59,10 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
       throw new CliError("TE0001", `${allFlags[key as keyof ChaosFlags] === false ? flag.replace("--", "--no-") : flag} requires --chaos`, {
         fix: "trimast run --chaos --faults all -- ./e2e.sh",
       });
+  if (flags.from !== undefined && flags.keepPorts)
+    throw new CliError("TE0001", "--keep-ports cannot be used with --from, whose cluster must not use the saved cluster's ports", {
+      fix: "leave one of them out",
+    });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
   const chaos = seed === undefined ? undefined : new (await import("../chaos/chaos.ts")).ChaosRun(seed, allFlags, command, out);
   if ((chaos?.jobs.length ?? 1) > 1 && flags.keepPorts)

@@ -18,6 +18,7 @@ export interface ScenarioFlags {
   readonly invariant?: readonly string[];
   readonly nodes?: string;
   readonly kubernetes?: string;
+  readonly from?: string;
   /** The number of URLs in the controller's ETCD_ENDPOINTS environment variable: 1 or 3. */
   readonly endpoints?: string;
   /** If false, the scheduler and Kubernetes' built-in controllers do not run alongside the controller under test. */
@@ -57,6 +58,7 @@ export async function buildScenario(flags: ScenarioFlags, saved: Scenario | unde
       stepLimitMs: parseDurationFlag(flags.stepLimit, "--step-limit") ?? saved?.stepLimitMs,
       endpoints: parseIntegerFlag(flags.endpoints, "--endpoints", [1, 3]) ?? saved?.endpoints,
       kubernetes: flags.kubernetes ?? saved?.kubernetes,
+      from: flags.from === undefined ? saved?.from : relative(".", flags.from),
       setupShell: setup?.shell ?? saved?.setupShell,
       stepsShell: script?.shell ?? saved?.stepsShell,
       setupFile: setup?.file ?? saved?.setupFile,

@@ -5,6 +5,8 @@ import { hasConfigOrMastersOption, isAutoPorts, readSettingFlags, resolveUpSetti
 
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;
+  /** A backup, with whose data a new cluster is created. */
+  readonly from?: string;
   readonly detach?: boolean;
   readonly json?: boolean;
   /** The only valid value is "auto", which picks free ports. */

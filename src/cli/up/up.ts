@@ -43,6 +43,9 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
         printUpEvent(event, { dataDir, flags, out, report });
     }
   };
+  if (flags.from !== undefined)
+    for (const text of await (await import("./from-backup.ts")).createFromBackup(flags.from, dataDir, flags))
+      onEvent({ kind: "warning", text });
   const outcome = await upCluster({
     dataDir,
     settings: readUpSettings(flags),

@@ -1,2 +1,2 @@
 export { SILENT } from "../../lib/host/index.ts";
-export { MemoryFiles, type MemoryMember, openInMemory, openMember } from "./member.ts";
+export { describeMemoryCluster, MemoryFiles, type MemoryMember, openInMemory, openMember } from "./member.ts";

@@ -23,6 +23,12 @@ const buildMemberEntry = (number: number) => ({
   isLearner: false,
 });
 
+/** Returns the ID and the members that every in-memory cluster of this size has. */
+export const describeMemoryCluster = (memberCount: number) => ({
+  clusterId: clusterId(CLUSTER_ID),
+  members: Array.from({ length: memberCount }, (_, i) => buildMemberEntry(i + 1)),
+});
+
 /** Stands in for a member's data directory. It survives when the member is killed, so the member can be opened from it again. */
 export class MemoryFiles {
   readonly store: MemoryStore;
@@ -76,7 +82,7 @@ export async function openMember(
   { memberNumber, memberCount, ...quota }: QuotaSettings & { readonly memberNumber: number; readonly memberCount: number },
 ): Promise<MemoryMember> {
   const self = buildMemberEntry(memberNumber);
-  const members = Array.from({ length: memberCount }, (_, i) => buildMemberEntry(i + 1));
+  const { members } = describeMemoryCluster(memberCount);
   const member = await StoreMember.open({
     host: { clock, random, disk: disk.disk, net, log: SILENT },
     config: {

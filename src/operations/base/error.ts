@@ -86,6 +86,8 @@ export type Reason =
   | "recordingUnreadable"
   /** The contents of persistent volumes could not be backed up or restored. */
   | "volumesFailed"
+  /** A backup has encrypted objects, and the cluster would lack their key. */
+  | "backupKeyMissing"
   /** `trimast etcd` was given an etcd flag that Trimast does not implement. */
   | "etcdFlagUnsupported"
   | "etcdFlagUnknown"

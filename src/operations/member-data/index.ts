@@ -10,11 +10,12 @@ export {
   describeBackup,
   type RestoreOptions,
   readBackupInfo,
-  restoreAnyBackup,
   restoreBackup,
 } from "./restore.ts";
 
 // The public types reach this module, and must not reach the following.
 
+export { checkBackupCanBeServed } from "./backup-check.ts";
 export { isEtcdRunning, readRestoredMembers } from "./import.ts";
 export { pinIdentity, retireMember } from "./replacement.ts";
+export { restoreAnyBackup, restoreIntoMemory } from "./restore.ts";

@@ -8,7 +8,8 @@ import { createNodeDisk } from "../../lib/host/node/index.ts";
 import { BackupUnreadable } from "../../master/backups/index.ts";
 import { type BackupRecord, type BackupRecords, forEachRecord } from "../../master/backups/read/index.ts";
 import { COST, clusterIdOf, createPasswords, listBootstrapMembers, memberIdOf, restoredClusterId } from "../../master/process/index.ts";
-import { openLevelBackend, type Replacement } from "../../store/backend/index.ts";
+import { type Backend, openLevelBackend, type Replacement } from "../../store/backend/index.ts";
+import type { Member } from "../../store/etcd/api/index.ts";
 import type { EtcdTail, RestoredMembers } from "../../store/etcd/database/index.ts";
 import { writeIdentity } from "../../store/etcd/guard/index.ts";
 import { beginIncarnation, ClusterMembers, restoredSource, SUPPORTED_CLUSTER_VERSION } from "../../store/etcd/member/index.ts";
@@ -67,7 +68,9 @@ export interface MemberSource {
   readonly checksum: () => string;
   readonly onPair?: (key: string, value: Uint8Array) => void;
   /** If set, it is called after the records were read, and its result replaces `bumpRevision`. */
-  readonly chooseBump?: () => number;
+  readonly chooseBump?: (revision: number) => number;
+  /** Selects the pairs to leave out. It must select all records of a key, and needs a bump, which hides the gaps in the history. */
+  readonly isOmitted?: (key: string, value: Uint8Array) => boolean;
 }
 
 /** Pairs handed to the backend at once. */
@@ -147,22 +150,33 @@ async function writeBackend(options: NewMember, source: MemberSource): Promise<S
   const foundersId = clusterIdOf(founders.map((m) => m.id));
   const backend = await openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") });
   try {
-    const replacement = await backend.beginReplace();
-    const { at, pairs, bumpRevision } = await fill(options, source, replacement);
-    const origin = [source.checksum(), bumpRevision, options.replaces ?? ""];
-    const members = new ClusterMembers(options.clusterId ?? restoredClusterId(foundersId, origin), founders);
-    members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
-    await replacement.commit({ appliedIndex: at.index, appliedTerm: at.term, state: members.encode() });
-    // This loads all of it as a start does, so what a start would refuse is refused here.
-    const hashPassword = createPasswords(COST.normal).hash;
-    const replay = { backend, members, beginLoad, mvccRange: { from: MVCC_FROM, to: MVCC_TO }, hashPassword };
-    const loaded = await restoredSource(replay, source.tail ?? { entries: [], alarms: [] });
-    // The log is each member's own, and `stageMember` writes it.
-    const { base, hardState } = await beginIncarnation(loaded, { backend, beginLog: async () => {} });
-    return { revision: loaded.state.mvcc.revision(), pairs, clusterId: members.clusterId, foundersId, start: base, hardState };
+    const chooseId = (bumpRevision: number): ClusterId =>
+      options.clusterId ?? restoredClusterId(foundersId, [source.checksum(), bumpRevision, options.replaces ?? ""]);
+    return { ...(await fillBackend(backend, source, { founders, chooseId, bumpRevision: options.bumpRevision })), foundersId };
   } finally {
     await backend.close();
   }
+}
+
+interface NewCluster extends Pick<NewMember, "bumpRevision"> {
+  readonly founders: readonly Member[];
+  readonly chooseId: (bumpRevision: number) => ClusterId;
+}
+
+/** Replaces the backend's contents with a checkpoint that has the source's records and the new cluster's members. */
+export async function fillBackend(backend: Backend, source: MemberSource, cluster: NewCluster): Promise<Omit<SharedState, "foundersId">> {
+  const replacement = await backend.beginReplace();
+  const { at, pairs, bumpRevision } = await fill(cluster, source, replacement);
+  const members = new ClusterMembers(cluster.chooseId(bumpRevision), cluster.founders);
+  members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
+  await replacement.commit({ appliedIndex: at.index, appliedTerm: at.term, state: members.encode() });
+  // This loads all of it as a start does, so what a start would refuse is refused here.
+  const hashPassword = createPasswords(COST.normal).hash;
+  const replay = { backend, members, beginLoad, mvccRange: { from: MVCC_FROM, to: MVCC_TO }, hashPassword };
+  const loaded = await restoredSource(replay, source.tail ?? { entries: [], alarms: [] });
+  // The log is each member's own, and `stageMember` writes it.
+  const { base, hardState } = await beginIncarnation(loaded, { backend, beginLog: async () => {} });
+  return { revision: loaded.state.mvcc.revision(), pairs, clusterId: members.clusterId, start: base, hardState };
 }
 
 /** Returns the lowest revision that a store with this record can have. */
@@ -175,7 +189,11 @@ interface Filled {
   readonly bumpRevision: number;
 }
 
-async function fill(options: NewMember, { records, onPair, chooseBump }: MemberSource, replacement: Replacement): Promise<Filled> {
+async function fill(
+  options: NewCluster,
+  { records, onPair, chooseBump, isOmitted }: MemberSource,
+  replacement: Replacement,
+): Promise<Filled> {
   let at = { index: index(FIRST_INDEX), term: term(1) };
   let revision = 1;
   let pairs = 0;
@@ -200,13 +218,13 @@ async function fill(options: NewMember, { records, onPair, chooseBump }: MemberS
     onPair?.(record.key, record.value);
     revision = Math.max(revision, revisionOf(record));
     if (record.key === META_COMPACT) compactionMark = record.value;
-    else {
+    else if (!isOmitted?.(record.key, record.value)) {
       pairs++;
       batch.push([record.key, record.value]);
     }
     return batch.length >= BATCH_PAIRS ? flush() : undefined;
   });
-  const bumpRevision = chooseBump?.() ?? options.bumpRevision;
+  const bumpRevision = chooseBump?.(revision) ?? options.bumpRevision;
   if (bumpRevision > 0) batch.push([META_COMPACT, encodeNumbers(revision + bumpRevision)]);
   else if (compactionMark !== undefined) {
     pairs++;

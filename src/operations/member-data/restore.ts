@@ -1,10 +1,13 @@
-import { type Bytes, hexId, latin1, utf8 } from "../../lib/base/index.ts";
+import { type Bytes, type ClusterId, hexId, latin1, utf8 } from "../../lib/base/index.ts";
 import { KeyValue } from "../../lib/wire/gen/etcd-kv.ts";
+import { checksumOf } from "../../master/backups/index.ts";
 import { forEachRecord, readBackup, verifyBackup } from "../../master/backups/read/index.ts";
 import { parseRecovery, RECOVERY_KEY, type RecoveryRecord } from "../../master/machine/index.ts";
+import { createMemoryBackend, createMemoryStore, type MemoryStore } from "../../store/backend/index.ts";
 import type { Member } from "../../store/etcd/api/index.ts";
-import { hasKeyPrefix, recordRevision } from "../../store/mvcc/index.ts";
-import { type NewMember, type Restored, revisionOf, stageMember, whileMarked } from "./new-member.ts";
+import { hasKeyPrefix, recordRevision, StoredKeyValue } from "../../store/mvcc/index.ts";
+import { decryptRecords } from "./decrypted-records.ts";
+import { fillBackend, type MemberSource, type NewMember, type Restored, revisionOf, stageMember, whileMarked } from "./new-member.ts";
 
 export interface RestoreOptions extends NewMember {
   readonly file: string;
@@ -20,24 +23,64 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
 
 const KUBERNETES_PREFIX = utf8("/registry/");
 
-/** Restores the backup in one pass, and chooses the revision bump from whether it has the keys of a Kubernetes API server. */
-export async function restoreAnyBackup(
-  options: Omit<RestoreOptions, "bumpRevision">,
+/** These keys hold the addresses and roles of the saved cluster's masters. A new cluster's masters write their own. */
+const MASTER_KEY_PREFIXES = ["/registry/masterleases/", "/registry/leases/kube-system/apiserver-"];
+const MASTER_KEYS = [
+  "/registry/services/endpoints/default/kubernetes",
+  "/registry/endpointslices/default/kubernetes",
+  "/registry/leases/kube-system/kube-controller-manager",
+  "/registry/leases/kube-system/kube-scheduler",
+];
+
+function describesMasters(recordKey: string, record: Bytes): boolean {
+  if (recordRevision(recordKey) === undefined || !hasKeyPrefix(record, KUBERNETES_PREFIX)) return false;
+  const key = latin1(new StoredKeyValue(record).key);
+  return MASTER_KEYS.includes(key) || MASTER_KEY_PREFIXES.some((prefix) => key.startsWith(prefix));
+}
+
+export interface BackupSourceOptions {
+  readonly file: string;
+  /** Gets whether the backup has the keys of a Kubernetes API server, and the backup's revision. */
+  readonly chooseBump: (hasKubernetes: boolean, revision: number) => number;
+  /** Leaves out the Kubernetes objects that describe the saved cluster's masters. Such data must then get a bump. */
+  readonly omitsMasters: boolean;
+}
+
+/** Restores a verified backup in one pass. */
+export const restoreAnyBackup = (
+  options: Omit<NewMember, "bumpRevision"> & BackupSourceOptions,
   verified: { readonly sha256: string },
-  chooseBump: (hasKubernetes: boolean) => number,
-): Promise<Restored> {
+): Promise<Restored> => stageMember({ ...options, bumpRevision: 0 }, toMemberSource(options, verified.sha256));
+
+/**
+ * Returns the data with which the members of an in-memory cluster start from a verified backup. Such a cluster has no encryption at rest,
+ * so the keys in `encryptionConfig` decrypt the values here.
+ */
+export async function restoreIntoMemory(
+  { encryptionConfig, ...options }: BackupSourceOptions & { readonly encryptionConfig: string | undefined },
+  { clusterId, members }: { readonly clusterId: ClusterId; readonly members: readonly Member[] },
+): Promise<MemoryStore> {
+  const store = createMemoryStore();
+  const cluster = { founders: members, chooseId: () => clusterId, bumpRevision: 0 };
+  const source = toMemberSource(options, checksumOf(options.file));
+  const records = encryptionConfig === undefined ? source.records : async () => decryptRecords(await source.records(), encryptionConfig);
+  await fillBackend(createMemoryBackend({ store }), { ...source, records }, cluster);
+  return store;
+}
+
+function toMemberSource({ file, chooseBump, omitsMasters }: BackupSourceOptions, sha256: string): MemberSource {
   let hasKubernetes = false;
   const onPair = (key: string, value: Bytes): void => {
     if (hasKubernetes || recordRevision(key) === undefined) return;
     hasKubernetes = hasKeyPrefix(value, KUBERNETES_PREFIX);
   };
-  const source = {
-    records: () => readBackup(options.file),
-    checksum: () => verified.sha256,
+  return {
+    records: () => readBackup(file),
+    checksum: () => sha256,
     onPair,
-    chooseBump: () => chooseBump(hasKubernetes),
+    chooseBump: (revision) => chooseBump(hasKubernetes, revision),
+    ...(omitsMasters && { isOmitted: describesMasters }),
   };
-  return stageMember({ ...options, bumpRevision: 0 }, source);
 }
 
 /** The facts that a backup records about the cluster that it was taken from. */

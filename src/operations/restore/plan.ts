@@ -1,4 +1,5 @@
 import {
+  CLUSTER_WIDE_SETTINGS,
   type ClusterSpec,
   changedKeys,
   checkWeakenedSettings,
@@ -7,6 +8,8 @@ import {
   defaultConfigPath,
   deriveRoles,
   findWeakened,
+  isMastersCount,
+  nameInFile,
   type Provenance,
   pickSecuritySettings,
   type Resolution,
@@ -168,11 +171,39 @@ function withSettingsRequiredByData(existing: RecordedSettings, { backup, reques
   return { ...existing, spec: { ...existing.spec, ...required } };
 }
 
-const defaultRequest = (): RequestedCluster => ({
-  spec: defaultClusterSpec(DEFAULT_MASTER_COUNT),
+const defaultRequest = (masterCount: Parameters<typeof defaultClusterSpec>[0] = DEFAULT_MASTER_COUNT): RequestedCluster => ({
+  spec: defaultClusterSpec(masterCount),
   isFromFile: false,
-  origin: defaultConfigPath(DEFAULT_MASTER_COUNT),
+  origin: defaultConfigPath(masterCount),
 });
+
+/**
+ * A copy takes only the settings that its data needs. Others could make it act for the saved cluster: it would send events to its audit
+ * webhook, write into its backup folder, or run its pods.
+ */
+const COPIED_SETTINGS: readonly string[] = [
+  "nodes",
+  "nodeGroups",
+  "schedulerConfig",
+  "dualStack",
+  "encryptionConfig",
+  "seccompDefault",
+  "store",
+] satisfies readonly (keyof ClusterSpec)[];
+
+/** Determines the settings of a copy, which is an independent cluster with the backup's data. It has no side effects. */
+export function planCopy({ backup, requested }: Pick<PlanInput, "backup" | "requested">): RestorePlan {
+  const savedCount = backup?.spec.masters.length ?? DEFAULT_MASTER_COUNT;
+  const { spec, isFromFile, origin } = requested ?? defaultRequest(isMastersCount(savedCount) ? savedCount : DEFAULT_MASTER_COUNT);
+  const saved = Object.entries(backup?.spec ?? {});
+  const copied = Object.fromEntries(saved.filter(([key]) => COPIED_SETTINGS.includes(key)));
+  const inherited: SettingsLayer = backup === undefined ? {} : { roles: deriveRoles(backup.spec), nodes: 0, ...copied };
+  const plan = resolveSpec({ command: "up", wantsAutoPorts: true, requested: spec, isFromFile, inherited });
+  const dropped = saved.flatMap(([key]) => (key in CLUSTER_WIDE_SETTINGS && !(key in plan.spec) ? [nameInFile(key)] : []));
+  if (backup?.spec.masters[0]?.tls !== undefined && plan.spec.masters[0]?.tls === undefined) dropped.push("tls");
+  const warnings = dropped.length === 0 ? [] : [`settings of the backup's cluster that are not carried over: ${dropped.join(", ")}`];
+  return { ...plan, origin, warnings };
+}
 
 /** Resolves the settings of a single member as `trimast master` will when it starts that member. The backup's settings play no part. */
 function resolveMemberSettings({ existing, requested }: PlanInput): RestorePlan {

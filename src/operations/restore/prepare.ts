@@ -56,6 +56,8 @@ export interface KeysSource {
 }
 
 export interface PreparedRestore {
+  /** Only "restore" continues the saved cluster with its keys. A "copy" is an independent cluster. */
+  readonly mode: "restore" | "copy";
   readonly spec: ClusterSpec;
   /** The path of the file that the settings were read from, for use in messages. */
   readonly origin: string;
@@ -96,7 +98,16 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
   const spec = wantsAutoPorts && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
   const memberNames = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
   const provenance = buildProvenance(spec, { ...plan, ...(wantsAutoPorts && { ports: "auto" }) });
-  const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, memberNames, keysSource, existingCluster };
+  const prepared: PreparedRestore = {
+    mode: "restore",
+    spec,
+    origin: plan.origin,
+    provenance,
+    warnings: plan.warnings,
+    memberNames,
+    keysSource,
+    existingCluster,
+  };
 
   validateTargetDirectory(dataDir, prepared);
   // Skip the file checks for a single member: the restore does not save its settings, and the user copies its certificates later.
@@ -133,7 +144,10 @@ async function checkReferencedFiles(dataDir: string, { spec, existingCluster, ke
   );
 }
 
-function readKeysSource(snapshotPath: string, { from, dataDir }: RestoreDestination): KeysSource | undefined {
+export function readKeysSource(
+  snapshotPath: string,
+  { from, dataDir }: Pick<RestoreDestination, "from" | "dataDir">,
+): KeysSource | undefined {
   try {
     if (from !== undefined) return { path: from, backup: clusterBackupFrom(from) };
     const savedWithSnapshot = readClusterBackup(snapshotPath);

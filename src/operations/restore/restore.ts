@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -53,9 +54,15 @@ export interface SnapshotOptions extends RestoreDestination {
   readonly bumpRevision?: number | undefined;
 }
 
-export async function restoreSnapshot(options: SnapshotOptions): Promise<RestoredCluster & { readonly bumpRevision: number }> {
+export type RestoredSnapshot = RestoredCluster & { readonly bumpRevision: number };
+
+export async function restoreSnapshot(options: SnapshotOptions): Promise<RestoredSnapshot> {
+  return writeSnapshot(options, await prepareRestore(options.file, options));
+}
+
+/** Writes the cluster that one of the preparations has planned and checked. */
+export async function writeSnapshot(options: SnapshotOptions, prepared: PreparedRestore): Promise<RestoredSnapshot> {
   const { file, dataDir, member } = options;
-  const prepared = await prepareRestore(file, options);
   const [{ restoreAnyBackup }, { verifyBackup }] = await Promise.all([
     import("../member-data/index.ts"),
     import("../../master/backups/read/index.ts"),
@@ -78,7 +85,8 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
   const restored = await writeCluster(options, prepared, {
     // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
     stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, savedVolumes) : NO_VOLUMES),
-    stageMember: (newMember) => restoreAnyBackup({ ...newMember, file }, verified, decide),
+    stageMember: (newMember) =>
+      restoreAnyBackup({ ...newMember, file, chooseBump: decide, omitsMasters: prepared.mode === "copy" }, verified),
     getFinalSpec: () => spec,
   });
   return { ...restored, bumpRevision };
@@ -134,7 +142,8 @@ function writeCluster<Member extends RestoredMember>(
   const { memberNames, keysSource, warnings } = prepared;
   return restoreInto(dataDir, { command, members: memberNames }, async (transaction) => {
     const stagedVolumes = await steps.stageVolumes();
-    const oldClusterId = replacedClusterId(prepared.spec, destination);
+    // Two copies of one backup may get the same ports, and must still differ.
+    const oldClusterId = prepared.mode === "copy" ? randomUUID() : replacedClusterId(prepared.spec, destination);
     const memberOptions = { cluster: prepared.spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces: oldClusterId }) };
     const [firstName = "", ...otherNames] = memberNames;
     const otherIds = new Map<string, string>();
@@ -149,7 +158,7 @@ function writeCluster<Member extends RestoredMember>(
 
     transaction.publish();
     const volumes = await stagedVolumes.publish(transaction);
-    if (keysSource) installBackupKeys(dataDir, keysSource.backup);
+    if (keysSource && prepared.mode === "restore") installBackupKeys(dataDir, keysSource.backup);
     // Do not save the settings if only one member is restored. `trimast up` starts every member that they list on this
     // machine, so it would create empty duplicates of the members that belong on other machines.
     if (destination.member === undefined) saveSettings(dataDir, { ...prepared, spec });

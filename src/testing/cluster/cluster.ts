@@ -9,13 +9,13 @@ import { findRelease, isNodeVictim, type KubernetesRelease, LATEST_RELEASE } fro
 import { type Disposers, startOrUnwind } from "../../lib/host/index.ts";
 import { requireRealTimers } from "../../lib/host/node/index.ts";
 import { readText } from "../../lib/host/text/index.ts";
-import type { MemoryStore } from "../../store/backend/index.ts";
 import type { EtcdApi } from "../../store/etcd/api/index.ts";
 import { checkedApi, type KvApi, Lifetime } from "../../store/etcd/checked/index.ts";
 import { asRoot } from "./as-root.ts";
 import { AwaitedPods } from "./awaited-pods.ts";
 import { reportClients } from "./clients.ts";
 import { setFault } from "./faults.ts";
+import { resolveSourceSnapshot } from "./from-backup.ts";
 import { KillableClock } from "./killable-clock.ts";
 import { Masters } from "./masters.ts";
 import { dialNodes, type RunningNodes, startNodes } from "./nodes.ts";
@@ -23,6 +23,7 @@ import { checkOptions } from "./options.ts";
 import { Ports } from "./ports.ts";
 import { createApiProxy, createStoreProxy, routeToServing } from "./proxies.ts";
 import { recordStore } from "./recording.ts";
+import type { ClusterSnapshot } from "./snapshot.ts";
 import { SteadyClock } from "./steady-clock.ts";
 import type { ClusterOptions, FailoverCluster, FailoverOptions, TestCluster } from "./types.ts";
 import { realWaiting, waitingMethods } from "./waiting.ts";
@@ -40,13 +41,6 @@ const NODES_USER = loopbackUser("system:hollow-nodes", ["system:masters"]);
 /** TLS checks certificates against the machine's time, and the API against a `Date` that the test may have faked. Both must pass. */
 const ALWAYS_VALID = { notBefore: new Date(0), days: 73_000 };
 
-/** The state from which a clone starts. The store includes its member list, so the clone needs the same number of masters. */
-export interface ClusterSnapshot {
-  readonly store: MemoryStore;
-  readonly masters: number;
-  readonly isPerMaster: boolean;
-  readonly release: KubernetesRelease;
-}
 /** A started cluster, with the internals that the caller needs to add the remaining methods of `TestCluster`. */
 export interface StartedCluster {
   readonly cluster: Omit<FailoverCluster, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
@@ -65,10 +59,11 @@ const hasPerMasterAddresses = ({ addresses }: Partial<FailoverOptions>, sourceSn
 export async function startInRealTime(
   options: ClusterOptions,
   pki = temporaryPki(ALWAYS_VALID),
-  sourceSnapshot?: ClusterSnapshot,
+  original?: ClusterSnapshot,
 ): Promise<TestCluster> {
   checkOptions(options);
   requireRealTimers(setImmediate, setTimeout);
+  const sourceSnapshot = await resolveSourceSnapshot(options, original);
   const world = realWorld(pki);
   const { cluster, takeSnapshot } = await startOrUnwind((disposers) => {
     // An election after a stall of this process would make `kill("leader")` miss the address that the test took for the leader's.
@@ -103,10 +98,12 @@ async function startComponents(
   // The `loops` option selects the control loops to run: the built-in controllers and the scheduler. `true` selects all.
   const loops = options.loops === true ? LOOPS : options.loops || [];
   const release = resolveRelease(options, sourceSnapshot);
+  const isFromBackup = sourceSnapshot?.isFromBackup === true;
   const masters = await Masters.start(resolveMasterCount(options, sourceSnapshot), sourceSnapshot?.store, {
     world,
     loops,
     release,
+    isFromBackup,
     injector,
     // The API server uses this to connect to the nodes, which are started later.
     dial: dialNodes(() => nodes, world.dial),
@@ -162,7 +159,7 @@ async function startComponents(
     store,
     masters,
     injector,
-    takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters, { isPerMaster, release })),
+    takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters, { isPerMaster, release, isFromBackup })),
   };
 }
 
@@ -214,7 +211,7 @@ const faultMethods = (
   } satisfies Partial<FailoverCluster> & Pick<FailoverCluster, InMemoryVerb>;
 };
 
-async function captureSnapshot(masters: Masters, settings: Pick<ClusterSnapshot, "isPerMaster" | "release">): Promise<ClusterSnapshot> {
+async function captureSnapshot(masters: Masters, settings: Omit<ClusterSnapshot, "store" | "masters">): Promise<ClusterSnapshot> {
   const source = masters.leader ?? masters.serving;
   if (source === undefined) throw new Error("no master is running");
   const storeCopy = await source.store.copyStore();

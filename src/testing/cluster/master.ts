@@ -27,6 +27,7 @@ export interface SharedDependencies {
   /** The control loops to run. */
   readonly loops: readonly Loop[];
   readonly release: KubernetesRelease;
+  readonly isFromBackup: boolean;
   /** Injects faults into clients' requests. */
   readonly injector: Injector;
   /** Opens the API server's outgoing connections, for example to webhooks. */
@@ -202,10 +203,11 @@ export class MasterInstance {
   }
 
   #apiOptions(): Omit<ApiServerOptions, "audit"> {
-    const { world, loops, release, injector, dial, isFailover } = this.#shared;
+    const { world, loops, release, isFromBackup, injector, dial, isFailover } = this.#shared;
     const { keys, ids } = world;
     return {
-      etcd: world.bypassesStoreAuth ? asRoot(this.store.api) : this.store.api,
+      // A backup may have etcd's authentication enabled.
+      etcd: world.bypassesStoreAuth || isFromBackup ? asRoot(this.store.api) : this.store.api,
       clock: this.#clock,
       release,
       dial,

@@ -13,13 +13,14 @@ const OPTIONS = [
   "kubernetes",
   "stages",
   "apply",
+  "from",
   "addresses",
 ] as const satisfies readonly (keyof FailoverOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
 
 /** Throws for an invalid value and for an unknown option. */
 export function checkOptions(options: Partial<FailoverOptions>): void {
-  const { masters, loops, nodes, kubernetes, apply, addresses } = options;
+  const { masters, loops, nodes, kubernetes, apply, from, addresses } = options;
   if (kubernetes !== undefined && findRelease(kubernetes) === undefined)
     throw new RangeError(
       `kubernetes must be ${SERVED_RELEASES.map(({ name }) => `"${name}"`).join(" or ")}, not ${encodeJson(kubernetes)}`,
@@ -35,6 +36,8 @@ export function checkOptions(options: Partial<FailoverOptions>): void {
     throw new RangeError(`loops must be true or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
   if (apply !== undefined && !Array.isArray(apply))
     throw new TypeError('apply must be a list of files and folders, such as ["config/crd"]');
+  if (from !== undefined && (typeof from !== "string" || from === ""))
+    throw new TypeError('from must be the path of a backup, such as "prepared.db"');
 
   if (options.stages?.length && !nodes && !options.nodeGroups?.length)
     process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");

@@ -31,6 +31,11 @@ export interface ClusterOptions {
   readonly stages?: readonly Stage[];
   /** Manifests to apply at the start: YAML or JSON files, or directories of them. CRDs are established before the start resolves. */
   readonly apply?: readonly string[];
+  /**
+   * The path of a backup from `trimast snapshot save`, whose data the cluster starts with. The cluster serves the backup's release of
+   * Kubernetes, and has its own CA and keys. Masters, loops and nodes come from the other options, and `apply` follows the restore.
+   */
+  readonly from?: string;
 }
 
 /**

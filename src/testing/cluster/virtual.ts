@@ -2,9 +2,11 @@ import { temporaryPki } from "../../cluster/pki/index.ts";
 import type { FaultKind } from "../../faults/table/index.ts";
 import { type Random, seededRandom } from "../../lib/base/index.ts";
 import type { Identifiers } from "../../lib/host/index.ts";
-import { type ClusterSnapshot, startInWorld } from "./cluster.ts";
+import { startInWorld } from "./cluster.ts";
 import { followStore } from "./follow-store.ts";
+import { resolveSourceSnapshot } from "./from-backup.ts";
 import { checkOptions } from "./options.ts";
+import type { ClusterSnapshot } from "./snapshot.ts";
 import { Trace } from "./trace.ts";
 import type { ClusterOptions, TestCluster } from "./types.ts";
 import { VirtualTime } from "./virtual-time.ts";
@@ -48,7 +50,9 @@ const sharedKeys = (): World["keys"] => {
 export async function startVirtual({ time, seed = 1, startsAt, ...options }: VirtualOptions): Promise<VirtualCluster> {
   if (time !== "virtual") throw new RangeError(`time is "virtual", or left out for the machine's, not ${JSON.stringify(time)}`);
   if (Number.isNaN(startsAt?.getTime())) throw new RangeError("startsAt is an invalid Date");
-  return startAt({ seed, generation: 0, startMs: startsAt?.getTime() ?? STARTS_AT, from: undefined }, options);
+  // A backup may have been saved from a cluster with the same seed, so it counts as a generation.
+  const generation = options.from === undefined ? 0 : 1;
+  return startAt({ seed, generation, startMs: startsAt?.getTime() ?? STARTS_AT, from: undefined }, options);
 }
 
 interface Beginning {
@@ -58,8 +62,9 @@ interface Beginning {
   readonly startMs: number;
   readonly from: ClusterSnapshot | undefined;
 }
-async function startAt({ seed, generation, startMs, from }: Beginning, options: ClusterOptions): Promise<VirtualCluster> {
+async function startAt({ seed, generation, startMs, from: original }: Beginning, options: ClusterOptions): Promise<VirtualCluster> {
   checkOptions(options);
+  const from = await resolveSourceSnapshot(options, original);
   const time = new VirtualTime(startMs);
   // A clone must not draw the names and UIDs that it has inherited. Clones of one cluster share a stream on purpose, so that a test's
   // trace does not depend on how many tests ran before it.

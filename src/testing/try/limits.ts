@@ -119,3 +119,5 @@ export const DIFFERENCES_MAX = 20;
 export const PACKED_BASELINE_BYTES_MAX = 256 * 1024;
 /** The results of the baseline runs are also left out of a plan file if their JSON is larger than this before compression. */
 export const BASELINE_JSON_BYTES_MAX = 16 * 1024 * 1024;
+/** Some runs kill the leader, so every cluster has this many masters. */
+export const MASTER_COUNT = 3;

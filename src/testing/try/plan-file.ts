@@ -65,6 +65,8 @@ const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
   // The number of simulated nodes.
   nodes: isNonNegativeNumber,
   kubernetes: optional((value) => typeof value === "string" && findRelease(value) !== undefined),
+  // The backup that the cluster starts from.
+  from: optional(isString),
   // The number of etcd endpoints that the controller is given.
   endpoints: optional((value) => value === 1 || value === 3),
   // Whether the cluster runs its built-in controllers and scheduler.

@@ -13,11 +13,12 @@ import {
   type StepRecord,
 } from "../../faults/search/index.ts";
 import { SecretValues } from "../../kube/secrets/index.ts";
-import { assertDefined } from "../../lib/base/index.ts";
+import { assertDefined, omitUndefined } from "../../lib/base/index.ts";
+import { resolveSourceSnapshot } from "../cluster/inside/index.ts";
 import type { SetupState } from "./ci/cached-baseline.ts";
 import { isIgnoredBy, ruleMatchesObject } from "./ci/ignore.ts";
 import { evidenceFilePaths, saveEvidence, saveLog, saveLogIfAborted } from "./evidence.ts";
-import { BASELINE_RUNS, DIFFERENCES_MAX, FIRST_RUN_IDLE_FACTOR, PAUSE_FACTOR } from "./limits.ts";
+import { BASELINE_RUNS, DIFFERENCES_MAX, FIRST_RUN_IDLE_FACTOR, MASTER_COUNT, PAUSE_FACTOR } from "./limits.ts";
 import { redactDifference } from "./redact.ts";
 import { Run } from "./run.ts";
 import type { SearchConfig } from "./search-config.ts";
@@ -35,7 +36,7 @@ import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.
 
 /** Runs the setup commands in a cluster with newly generated certificates and private keys. Throws SearchAbortedError. */
 export async function prepareSearch(scenario: Scenario, environment: RunEnvironment): Promise<PreparedSearch> {
-  const { setup, steps, beforeEach = "", check = "" } = scenario;
+  const { setup, steps, from, kubernetes, beforeEach = "", check = "" } = scenario;
   const secrets = new SecretValues()
     .addEnvironment(process.env)
     .addArguments(environment.command, process.env)
@@ -45,7 +46,7 @@ export async function prepareSearch(scenario: Scenario, environment: RunEnvironm
     scenario,
     secrets,
     keys: temporaryPki(),
-    setupSnapshot: undefined,
+    setupSnapshot: await resolveSourceSnapshot({ masters: MASTER_COUNT, ...omitUndefined({ from, kubernetes }) }, undefined),
   });
   return new PreparedSearch(config, initialState);
 }

@@ -39,6 +39,7 @@ import {
   DENIALS_MAX,
   EVENTS_MAX,
   IDLE_MS_MIN,
+  MASTER_COUNT,
   POLL_ELAPSED_MS_MAX,
   POLL_MS,
   POLLS_PER_BUSY_CHECK,
@@ -193,7 +194,7 @@ export class Testbed {
   static async open(config: SearchConfig, invariants?: Invariants): Promise<Testbed> {
     const { scenario, keys, setupSnapshot, tempDir } = config;
     const options = {
-      masters: 3,
+      masters: MASTER_COUNT,
       loops: scenario.controllers,
       nodes: scenario.nodes,
       ...omitUndefined({ kubernetes: scenario.kubernetes }),

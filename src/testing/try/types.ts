@@ -18,6 +18,8 @@ export interface Scenario {
   readonly steps: readonly string[];
   /** The cluster serves this minor release of Kubernetes. The default is the latest one. */
   readonly kubernetes?: string;
+  /** The backup whose data the cluster has before the setup, relative to the working directory. */
+  readonly from?: string;
   /** CEL expressions about the cluster's objects that must hold during the run. */
   readonly invariants: readonly string[];
   /** The number of simulated nodes. */
