@@ -5,9 +5,10 @@ import type { VerbDefinition } from "../src/faults/table/verbs.ts";
 import { code, table } from "./markdown.ts";
 
 export function faultPage(): string {
-  const verbs = Object.entries<VerbDefinition>(VERBS).map(([verb, { master, service = "-", endedBy, existsInMemory }]) => [
+  const verbs = Object.entries<VerbDefinition>(VERBS).map(([verb, { master, node = "-", service = "-", endedBy, existsInMemory }]) => [
     code(verb),
     master,
+    node,
     service,
     code(endedBy),
     existsInMemory ? "yes" : "no",
@@ -34,8 +35,9 @@ This page is generated from the tables that the commands, \`try\`, the dashboard
 ## Faults of a process
 
 A master is given by its name, or as \`leader\` or, in a command, \`follower\`. In a chaos run, \`used\` is the master that the clients use most, and \`unused\` is one that they do not use.
+A [hollow node](../nodes/hollow.md#nodes-that-fail) is given by its name, and all those of a zone as \`zone=NAME\`.
 A [service](systems.md) of a run is given by its name, or as \`holder\`. [Faults](faults.md#faults-for-masters) shows the commands with their flags.
-${table(["Verb", "A master", "A service", "Ended by", "In `trimast/testing`"], verbs)}
+${table(["Verb", "A master", "A hollow node", "A service", "Ended by", "In `trimast/testing`"], verbs)}
 A service's processes are all that its command has started, including daemons. On Linux they are known by their limit on file locks, which has no other effect,
 and which the run sets with \`prlimit\` from util-linux. Without that program, a daemon is missed if it clears its environment or sets its title, as nginx and Redis do.
 

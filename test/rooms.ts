@@ -118,6 +118,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "store/etcd/rpc/stub": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/codec"] },
   "store/etcd/rpc/client": {
     may: [
+      "store/etcd/codec",
       "store/raft/story",
       "lib/host/trust",
       "lib/base",

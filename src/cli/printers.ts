@@ -172,7 +172,7 @@ const cpuShare = (m: MemberView): string =>
 export { formatAge };
 
 /** In a stopped cluster, masters that are down are not listed as problems. */
-const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
+export const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
   brokenNow(view).filter(({ what }) => verdictOf(view) !== "stopped" || !what.endsWith(" is down"));
 /** The advice depends on whether an `up` is still running, because that holds the directory. */
 function startFix({ file, dataDir }: ClusterView): string {

@@ -197,7 +197,7 @@ describe("status does not lie", () => {
     {
       name: "a sick member carries nothing",
       m1: { sickness: "behind", appliedIndex: 15 },
-      says: [NO_MARGIN, "m1 is sick: its reads time out, and lags by 5 entries"],
+      says: [NO_MARGIN, "m1 is sick: its reads time out, and has not applied 5 committed entries"],
     },
     {
       name: "a member that was repaired a moment ago",

@@ -1,10 +1,11 @@
-import { actOnHollowNodes, findHollowNodes, type HollowNode } from "../../cluster/members/index.ts";
+import { actOnHollowNodes, findHollowNodes, type HollowNode, observeFailedNodes } from "../../cluster/members/index.ts";
 import { type HollowNodeAction, isNodeVerb, VERBS } from "../../faults/table/index.ts";
-import { requireClusterFile } from "../../operations/observe/index.ts";
+import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.ts";
 import { EXIT, type ExitCode } from "../errors.ts";
 import { addDataDirToHint } from "../hints.ts";
 import type { Out } from "../out.ts";
 import { bad, ok, warn } from "../style.ts";
+import { printFaultJson } from "../verbs/fault-output.ts";
 
 const NAMES_SHOWN_MAX = 8;
 
@@ -31,8 +32,11 @@ export async function runOnHollowNodes({ dataDir, names, action, forMs, output }
   const changed = await actOnHollowNodes({ dataDir, file: requireClusterFile(dataDir) }, nodes, action, forMs);
   const all = nodes.map(({ name }) => name);
   const isOne = all.length === 1;
-  if (output === "json") out.print(JSON.stringify({ action, nodes: changed }));
-  else if (!isNodeVerb(action)) {
+  if (output === "json") {
+    const view = await observeLocalCluster(dataDir);
+    return printFaultJson({ action, nodes: changed, forMs }, { ...view, hollowNodes: await observeFailedNodes(dataDir, view.file) }, out);
+  }
+  if (!isNodeVerb(action)) {
     const how = changed.length === 0 ? "already" : "again";
     out.print(ok(out.style, `${listNames(all)} ${isOne ? "runs" : "run"} ${how}`));
   } else {

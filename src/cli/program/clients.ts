@@ -77,6 +77,7 @@ export function addTestingCommands(
     .option("--skip <n>", "let this many matching writes succeed first")
     .option("--revision <n>", "the revision for the faults stale-list, watch-expire and watch-gone (default: the current one)")
     .option("--pid <pid>", "for the kill fault: the ID of the client's process on this machine")
+    .addOption(outputFormatOption())
     .action(async (args, flags) => setExitCode(await (await import("../verbs/fault.ts")).fault(args, flags, out)));
   addClusterSelectionFlags(program.command("clients"))
     .addOption(outputFormatOption())

@@ -267,12 +267,15 @@ function addImages(program: Command, out: Out, done: Done): void {
   registry("push <name> [to]").action(async (name, to, flags) => done(await (await verbs()).imagePush(name, to, flags, out)));
 }
 
+const faultCommand = (program: Command, usage: string): Command =>
+  addClusterSelectionFlags(program.command(usage)).addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]));
+
 function addLife(program: Command, out: Out, done: Done): void {
   const life = () => import("../verbs/lifecycle.ts");
-  addClusterSelectionFlags(program.command("start [names...]"))
+  faultCommand(program, "start [names...]")
     .option("--all", "start all that are down")
     .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
-  addClusterSelectionFlags(program.command("stop [names...]")).action(async (names, flags) =>
+  faultCommand(program, "stop [names...]").action(async (names, flags) =>
     done(await (await import("../verbs/stop.ts")).stop(names, flags, out)),
   );
   addClusterSelectionFlags(program.command("restart [names...]"))
@@ -293,20 +296,19 @@ function addLife(program: Command, out: Out, done: Done): void {
 function addFaults(program: Command, out: Out, done: Done): void {
   const faults = () => import("../verbs/faults.ts");
   const killing = () => import("../verbs/kill.ts");
-  addClusterSelectionFlags(program.command("kill <name|leader> [more...]"))
-    .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]))
-    .action(async (who, more, flags) => done(await (await killing()).kill([who, ...more], flags, out)));
-  addClusterSelectionFlags(program.command("pause <name|leader> [more...]")).action(async (who, more, flags) =>
+  faultCommand(program, "kill <name|leader> [more...]").action(async (who, more, flags) =>
+    done(await (await killing()).kill([who, ...more], flags, out)),
+  );
+  faultCommand(program, "pause <name|leader> [more...]").action(async (who, more, flags) =>
     done(await (await killing()).pauseMaster([who, ...more], flags, out)),
   );
-  addClusterSelectionFlags(program.command("resume <name> [more...]")).action(async (who, more, flags) =>
+  faultCommand(program, "resume <name> [more...]").action(async (who, more, flags) =>
     done(await (await killing()).resumeMaster([who, ...more], flags, out)),
   );
-  addClusterSelectionFlags(program.command("partition <names...>"))
+  faultCommand(program, "partition <names...>")
     .option("--for <duration>", "heal after this time, such as 10s")
     .action(async (names, flags) => done(await (await faults()).partition(names, flags, out)));
-  const timed = (usage: string): Command =>
-    addClusterSelectionFlags(program.command(usage)).option("--for <duration>", "heal after this time, such as 10s");
+  const timed = (usage: string): Command => faultCommand(program, usage).option("--for <duration>", "heal after this time, such as 10s");
   timed("slow <name> <other|delay> [delay]")
     .usage("[options] <name> [other] <delay>")
     .option("--one-way", "delay only what the first master sends")
@@ -324,7 +326,7 @@ function addFaults(program: Command, out: Out, done: Done): void {
     // An offset such as -5m looks like an option. A real unknown option is still refused, as an extra argument.
     .allowUnknownOption()
     .action(async (name, offset, flags) => done(await (await faults()).clock(name, offset, flags, out)));
-  addClusterSelectionFlags(program.command("heal")).action(async (flags) => done(await (await faults()).heal(flags, out)));
+  faultCommand(program, "heal").action(async (flags) => done(await (await faults()).heal(flags, out)));
 }
 
 function addLooking(program: Command, out: Out, done: Done): void {

@@ -105,7 +105,12 @@ export function logLine(style: Style, name: string, text: string): string {
   const match = /^\d{4}-\d\d-\d\dT([\d:.]+)Z (DEBUG|INFO|WARN|ERROR) (.*)$/.exec(text);
   const rest = match ? `${paint(style, "dim", match[1] ?? "")} ${levelled(style, match[2] ?? "", (match[3] ?? "").trimStart())}` : text;
   const pad = " ".repeat(Math.max(0, 2 - textWidth(name)));
-  return `${paint(style, memberColour(name), `${name}${pad} ${sign(style, "bar")}`)} ${rest.replace(` member=${name}`, "")}`;
+  return `${paint(style, memberColour(name), `${name}${pad} ${sign(style, "bar")}`)} ${shorten(rest, name)}`;
+}
+/** The fields of a Raft event only repeat its sentence. */
+function shorten(line: string, name: string): string {
+  const fields = line.indexOf(` member=${name} raft=`);
+  return fields < 0 ? line.replace(` member=${name}`, "") : line.slice(0, fields);
 }
 function levelled(style: Style, level: string, text: string): string {
   if (level === "ERROR") return paint(style, "red", `ERROR ${text}`);

@@ -9,9 +9,11 @@ import {
 } from "../../cluster/control/index.ts";
 import { chaosSocketPath } from "../../cluster/directory/index.ts";
 import { VERBS } from "../../faults/table/index.ts";
+import { observeLocalCluster } from "../../operations/observe/index.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import type { Out } from "../out.ts";
 import { ok } from "../style.ts";
+import { type FaultResult, type OutputFlags, printFaultJson } from "./fault-output.ts";
 
 // Lets the commands that inject faults talk to `trimast run --chaos`, if their cluster belongs to one.
 
@@ -53,16 +55,30 @@ export async function endFaults(dataDir: string, request: EndRequest): Promise<v
   await post(dataDir, "/end", request);
 }
 
-export async function disturbServices(dataDir: string, fault: Omit<BeginRequest, "masters">, out: Out): Promise<ExitCode> {
+export async function disturbServices(
+  dataDir: string,
+  fault: Omit<BeginRequest, "masters">,
+  flags: OutputFlags,
+  out: Out,
+): Promise<ExitCode> {
   const { verb, services } = fault;
   const { participle, endedBy } = VERBS[verb];
   await post(dataDir, "/begin", { ...fault, masters: [] });
+  if (flags.output === "json")
+    return printFaultJson({ action: verb, services, forMs: fault.forMs }, await observeLocalCluster(dataDir), out);
   out.print(ok(out.style, `${services.join(", ")} ${services.length === 1 ? "is" : "are"} ${participle}`));
   out.print(`    next: trimast ${endedBy === "heal" ? endedBy : `${endedBy} ${services.join(" ")}`}`);
   return EXIT.done;
 }
 
-export function reportRestored({ services }: ResolvedVictims, out: Out): ExitCode {
+export async function reportRestored(
+  dataDir: string,
+  result: FaultResult & ResolvedVictims,
+  flags: OutputFlags,
+  out: Out,
+): Promise<ExitCode> {
+  if (flags.output === "json") return printFaultJson(result, await observeLocalCluster(dataDir), out);
+  const { services } = result;
   out.print(ok(out.style, `${services.join(", ")} ${services.length === 1 ? "runs" : "run"} again`));
   return EXIT.done;
 }

@@ -16,6 +16,7 @@ import { addDataDirToHint, addNpxIfNeeded } from "../hints.ts";
 import type { Out } from "../out.ts";
 import { listenForInterrupt } from "../signals.ts";
 import { ok, bad as styleAsError, table, warn } from "../style.ts";
+import { forProgress } from "./fault-output.ts";
 import { type FaultFlags, observeRunningCluster, parseDurationFlag } from "./faults.ts";
 import { kill } from "./kill.ts";
 
@@ -56,22 +57,24 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
   const killsProcess = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader";
   if (killsProcess) {
     const signal = listenForInterrupt();
-    const killingFault = await setAndPrintFault(view, requestedFault, flags.for, out);
-    return killOnFirstHit({ view, dataDir, fault: killingFault, clientProcess, signal }, out);
+    const killingFault = await setAndPrintFault(view, requestedFault, flags, out);
+    return killOnFirstHit({ view, dataDir, fault: killingFault, clientProcess, signal }, forProgress(out, flags));
   }
 
-  const activeFault = await setAndPrintFault(view, requestedFault, flags.for, out);
+  const activeFault = await setAndPrintFault(view, requestedFault, flags, out);
   const hitNote = activeFault.hits > 0 ? "the fault has already affected open watches. " : "";
-  out.print(addDataDirToHint(`    ${hitNote}next: trimast clients, or trimast heal`, dataDir));
+  forProgress(out, flags).print(addDataDirToHint(`    ${hitNote}next: trimast clients, or trimast heal`, dataDir));
   return EXIT.done;
 }
 
-async function setAndPrintFault(cluster: ClusterView, requested: ClientFault, duration: string | undefined, out: Out): Promise<FaultView> {
+async function setAndPrintFault(cluster: ClusterView, requested: ClientFault, flags: FaultFlags, mainOut: Out): Promise<FaultView> {
   const activeFault = await setClientFault(cluster, requested).catch((error: unknown) => {
     throw error instanceof ClientFaultError ? new CliError("TE0002", error.message, { fix: LIST_FAULTS_ADVICE }) : error;
   });
 
-  const durationNote = duration === undefined ? "" : `, for ${duration}`;
+  if (flags.output === "json") mainOut.print(JSON.stringify(activeFault));
+  const out = forProgress(mainOut, flags);
+  const durationNote = flags.for === undefined ? "" : `, for ${flags.for}`;
   const effectOnClient = getFaultDefinition(activeFault.kind)[activeFault.side];
   out.print(ok(out.style, toOneLine(`${activeFault.user}: ${formatFault(activeFault)}${durationNote}: ${effectOnClient}`)));
   warnOfSkippedMasters(cluster, out);
@@ -100,6 +103,15 @@ function printFaultKinds(flags: ClientFaultFlags, out: Out): ExitCode {
   const setFlag = FAULT_FLAGS.find((flag) => flags[flag] !== undefined);
   if (setFlag !== undefined) throw new CliError("TE0001", `--${setFlag} requires a fault as an argument`, { fix: LIST_FAULTS_ADVICE });
 
+  if (flags.output === "json") {
+    const kinds = FAULT_KINDS.map((kind) => ({
+      kind,
+      api: getFaultDefinition(kind).api ?? null,
+      store: getFaultDefinition(kind).store ?? null,
+    }));
+    out.print(JSON.stringify(kinds));
+    return EXIT.done;
+  }
   const rows = FAULT_KINDS.map((kind) => {
     // An effect is undefined if the fault does not exist on that side.
     const { api: apiEffect, store: storeEffect, extraParameter, injectionPoint } = getFaultDefinition(kind);

@@ -18,11 +18,11 @@ import { RECOVERY_MS_MAX } from "../limits.ts";
 import { namesHollowNodes, runOnHollowNodes } from "../nodes/hollow-faults.ts";
 import type { Out } from "../out.ts";
 import { dataDirOf } from "../resolve.ts";
-import { warn } from "../style.ts";
 import { disturbServices, endFaults, recordFault, resolveVictims } from "./chaos-run.ts";
-import { chosen, reportFault, resolveName } from "./kill.ts";
+import { type FaultResult, type OutputFlags, reportFault } from "./fault-output.ts";
+import { chosen, resolveName } from "./kill.ts";
 
-export interface FaultFlags {
+export interface FaultFlags extends OutputFlags {
   readonly dataDir?: string;
   readonly for?: string;
 }
@@ -46,24 +46,27 @@ async function chooseMasters(
       throw new CliError("TE0002", "that fault is for masters; a hollow node can be killed, stopped, paused or cut off as a whole", {
         fix: `trimast partition ${names.join(" ")}`,
       });
-    return (await runOnHollowNodes({ dataDir, names: masters, action: "cut", forMs: timerOf(flags.for, "--for") }, out)) ?? masters;
+    return (
+      (await runOnHollowNodes({ dataDir, names: masters, action: "cut", output: flags.output, forMs: timerOf(flags.for, "--for") }, out)) ??
+      masters
+    );
   }
   if (flags.oneWay || names.length > 1 || !isServiceVerb(fault.verb))
     throw new CliError("TE0002", "that fault is for masters; a service has only its connections to the cluster", {
       fix: `trimast cut ${names[0]}, or trimast slow ${names[0]} 200ms`,
     });
-  return disturbServices(dataDir, { ...fault, services, forMs: timerOf(flags.for, "--for") }, out);
+  return disturbServices(dataDir, { ...fault, services, forMs: timerOf(flags.for, "--for") }, flags, out);
 }
 
 /** A black hole between the named masters and the others, as with a firewall that drops packets. */
 export async function partition(typed: readonly string[], flags: FaultFlags, out: Out): Promise<ExitCode> {
   const names = await chooseMasters(typed, { verb: "cut" }, flags, out);
   if (typeof names === "number") return names;
-  const { view, dataDir } = await observeRunningCluster(flags);
+  const { view } = await observeRunningCluster(flags);
   const cut = namesOrLeader(view, names);
   await inject(view, [{ kind: "partition", names: cut }], flags);
   const what = `cut ${cut.join(",")} off from ${listOthers(view, cut).join(",")}${untilText(flags)}: nothing passes`;
-  return reportFault(what, "trimast heal", await observeLocalCluster(dataDir), out);
+  return reportInjected({ action: "cut", masters: cut, what }, flags, out);
 }
 
 const listOthers = ({ members }: ClusterView, names: readonly string[]): readonly string[] =>
@@ -79,12 +82,16 @@ export async function slow(typed: readonly string[], delay: string, flags: LinkF
   const delayMs = timerOf(delay, "the delay") ?? 0;
   const ends = await chooseMasters(typed, { verb: "slow", delayMs }, flags, out);
   if (typeof ends === "number") return ends;
-  const { view, dataDir } = await observeRunningCluster(flags);
+  const { view } = await observeRunningCluster(flags);
   const [from, to] = resolveEnds(view, ends);
   await inject(view, [{ kind: "slow", names: [from], delayMs, isOneWay: flags.oneWay === true, ...(to !== undefined && { to }) }], flags);
   const bothWays = to === undefined ? `${from} hears and says everything` : `everything between ${from} and ${to} is`;
   const what = flags.oneWay ? `what ${from} sends to ${to ?? "the others"} is` : bothWays;
-  return reportFault(`${what} ${delayMs} ms late${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
+  return reportInjected(
+    { action: "slow", masters: to === undefined ? [from] : [from, to], what: `${what} ${delayMs} ms late${untilText(flags)}` },
+    flags,
+    out,
+  );
 }
 
 /** Cuts all links of one master, or only its link to a second one. */
@@ -92,7 +99,7 @@ export async function cut(typed: readonly string[], flags: LinkFlags, out: Out):
   if (typed.length === 1 && !flags.oneWay) return partition(typed, flags, out);
   const ends = await chooseMasters(typed, { verb: "cut", isPartial: true }, flags, out);
   if (typeof ends === "number") return ends;
-  const { view, dataDir } = await observeRunningCluster(flags);
+  const { view } = await observeRunningCluster(flags);
   const [from, to] = resolveEnds(view, ends);
   const peers = to === undefined ? listOthers(view, [from]) : [to];
   if (peers.length === 0) throw new CliError("TE0002", "a single master has no links", { fix: "trimast resize 3" });
@@ -102,7 +109,7 @@ export async function cut(typed: readonly string[], flags: LinkFlags, out: Out):
     flags,
   );
   const what = flags.oneWay ? `what ${from} sends to ${peers.join(",")} is lost` : `nothing passes between ${from} and ${to}`;
-  return reportFault(`${what}${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
+  return reportInjected({ action: "cut", masters: to === undefined ? [from] : [from, to], what: `${what}${untilText(flags)}` }, flags, out);
 }
 
 export interface DiskFlags extends FaultFlags {
@@ -117,12 +124,16 @@ export async function disk(who: string, flags: DiskFlags, out: Out): Promise<Exi
     throw new CliError("TE0002", "a disk is either slow or hangs", { fix: `trimast disk ${who} --slow 300ms, or --hang` });
   const names = await chooseMasters([who], { verb: "disk" }, flags, out);
   if (typeof names === "number") return names;
-  const { view, dataDir } = await observeRunningCluster(flags);
+  const { view } = await observeRunningCluster(flags);
   const member = chosen(view, names[0] ?? who);
   const fault: DiskFault = delayMs === undefined ? { kind: "hang" } : { kind: "slow", delayMs };
   await inject(view, [{ kind: "disk", name: member.name, disk: fault }], flags);
   const what = delayMs === undefined ? "hangs" : `takes ${delayMs} ms longer for each sync`;
-  return reportFault(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
+  return reportInjected(
+    { action: "disk", masters: [member.name], what: `the disk of ${member.name} ${what}${untilText(flags)}` },
+    flags,
+    out,
+  );
 }
 
 /** Sets a master's wall clock to this offset from the machine's. */
@@ -134,11 +145,16 @@ export async function clock(who: string, offset: string, flags: FaultFlags, out:
   const isBack = offset.startsWith("-");
   const names = await chooseMasters([who], { verb: "clock" }, flags, out);
   if (typeof names === "number") return names;
-  const { view, dataDir } = await observeRunningCluster(flags);
+  const { view } = await observeRunningCluster(flags);
   const member = chosen(view, names[0] ?? who);
   await inject(view, [{ kind: "clock", name: member.name, offsetMs: Math.round(isBack ? -ms : ms) }], flags);
   const what = `the clock of ${member.name} is ${amount} ${isBack ? "behind" : "ahead"}${untilText(flags)}`;
-  return reportFault(what, "trimast heal", await observeLocalCluster(dataDir), out);
+  return reportInjected({ action: "clock", masters: [member.name], what }, flags, out);
+}
+
+async function reportInjected(result: FaultResult & { readonly what: string }, flags: FaultFlags, out: Out): Promise<ExitCode> {
+  const view = await observeLocalCluster(dataDirOf(flags.dataDir, process.env));
+  return reportFault({ ...result, forMs: timerOf(flags.for, "--for"), undo: "trimast heal" }, view, flags, out);
 }
 
 const untilText = (flags: FaultFlags): string => (flags.for === undefined ? "" : `, for ${flags.for}`);
@@ -169,7 +185,8 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
   await endFaults(dataDir, { verbs: listVerbsEndedBy("heal", "resume") });
   const unhealedMasters = await healMasters(() => observeLocalCluster(dataDir));
   const { view } = await observeRunningCluster(flags);
-  const unhealed = [...unhealedMasters, ...(await repairHollowNodes(dataDir, view.file, "heal"))];
+  const { nodes, silentProcesses } = await repairHollowNodes(dataDir, view.file, "heal");
+  const unhealed = [...unhealedMasters, ...silentProcesses];
   const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {
     const now = await observeLocalCluster(dataDir);
     // Masters report a hanging disk or a closed link for a moment after its repair, so the quorum is no measure yet.
@@ -178,8 +195,9 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
     return hasQuorum({ ...now.quorum, up: running }) && isRecovering ? undefined : now;
   });
   const after = { ...(recovered ?? (await observeLocalCluster(dataDir))), hollowNodes: await observeFailedNodes(dataDir, view.file) };
-  if (unhealed.length === 0) return reportFault("no injected faults any more", "trimast status", after, out);
-  return reportFault(`ended the injected faults of all masters but ${unhealed.join(", ")}`, "trimast status", after, out, warn);
+  const what =
+    unhealed.length === 0 ? "no injected faults any more" : `ended the injected faults of all masters but ${unhealed.join(", ")}`;
+  return reportFault({ action: "heal", nodes, unhealed, what, undo: "trimast status" }, after, flags, out);
 }
 
 export async function observeRunningCluster(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {

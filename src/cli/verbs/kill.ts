@@ -11,15 +11,14 @@ import {
   runsElsewhereError,
 } from "../../operations/observe/index.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
-import { addDataDirToHint } from "../hints.ts";
 import { FAILOVER_TIMEOUT_MS } from "../limits.ts";
 import { killOne } from "../nodes/container-nodes.ts";
 import { runOnHollowNodes } from "../nodes/hollow-faults.ts";
 import type { Out } from "../out.ts";
-import { type KillFacts, killText, quorumLines } from "../printers.ts";
+import { type KillFacts, killText } from "../printers.ts";
 import { dataDirOf } from "../resolve.ts";
-import { ok } from "../style.ts";
 import { disturbServices, endFaults, recordFault, reportRestored, resolveVictims } from "./chaos-run.ts";
+import { reportFault } from "./fault-output.ts";
 
 export interface KillFlags {
   readonly dataDir?: string;
@@ -30,9 +29,7 @@ export interface KillFlags {
 export async function kill(typed: readonly string[], flags: KillFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const { masters: names, services } = await resolveVictims(dataDir, typed);
-  if (services.length > 0 && flags.output === "json")
-    throw new CliError("TE0002", "-o json describes the failover of masters, and not of a service", { fix: "leave out -o json" });
-  if (services.length > 0) return disturbServices(dataDir, { verb: "kill", services }, out);
+  if (services.length > 0) return disturbServices(dataDir, { verb: "kill", services }, flags, out);
   const ofNodes = await runOnHollowNodes({ dataDir, names, action: "kill", output: flags.output }, out);
   if (ofNodes !== undefined) return ofNodes;
   const [node] = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), names).nodes;
@@ -114,8 +111,11 @@ async function signalMaster(names: readonly string[], flags: KillFlags, out: Out
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const isPause = move.to === "paused";
   const victims = await resolveVictims(dataDir, names, { isRepair: !isPause });
-  if (victims.services.length > 0 && isPause) return disturbServices(dataDir, { verb: "pause", services: victims.services }, out);
-  if (victims.services.length > 0) return endFaults(dataDir, { verbs: ["pause"], victims }).then(() => reportRestored(victims, out));
+  if (victims.services.length > 0 && isPause) return disturbServices(dataDir, { verb: "pause", services: victims.services }, flags, out);
+  if (victims.services.length > 0)
+    return endFaults(dataDir, { verbs: ["pause"], victims }).then(() =>
+      reportRestored(dataDir, { action: "resume", ...victims }, flags, out),
+    );
   const ofNodes = await runOnHollowNodes(
     { dataDir, names: victims.masters, action: isPause ? "pause" : "resume", output: flags.output },
     out,
@@ -128,7 +128,12 @@ async function signalMaster(names: readonly string[], flags: KillFlags, out: Out
   await (isPause ? recordFault(dataDir, { verb: "pause", ...resolved }) : endFaults(dataDir, { verbs: ["pause"], victims: resolved }));
   const now = await signalAndWait(dataDir, masters, move);
   const what = `${masters.map(({ name }) => name).join(", ")} ${masters.length === 1 ? "is" : "are"} ${move.to} (${move.signal})`;
-  return reportFault(what, `trimast ${move.undo} ${namesOf(masters)}`, now, out);
+  return reportFault(
+    { action: isPause ? "pause" : "resume", ...resolved, what, undo: `trimast ${move.undo} ${namesOf(masters)}` },
+    now,
+    flags,
+    out,
+  );
 }
 
 /** Returns the cluster's state once the signal has taken effect on all of these masters. */
@@ -143,12 +148,4 @@ async function signalAndWait(dataDir: string, masters: readonly MemberView[], mo
   });
   if (now === undefined || pending.length > 0) throw new CliError("TE0204", `${namesOf(pending)} is not ${move.to}`);
   return now;
-}
-
-/** What was done, what is broken now, what to type next. */
-export function reportFault(what: string, undo: string, view: ClusterView, out: Out, mark = ok): ExitCode {
-  out.print(mark(out.style, what));
-  for (const line of quorumLines(out.style, view)) out.print(line);
-  out.print(`    next: ${addDataDirToHint(undo, view.dataDir)}`);
-  return EXIT.done;
 }

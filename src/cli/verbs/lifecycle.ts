@@ -9,9 +9,11 @@ import {
   deleteClusterFiles,
   type ResetLosses,
   resetCluster,
+  type StartEvent,
   startCluster,
   stopCluster,
 } from "../../operations/lifecycle/index.ts";
+import { observeLocalCluster } from "../../operations/observe/index.ts";
 import { promptForConfirmation } from "../confirm.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import { addDataDirToHint } from "../hints.ts";
@@ -21,8 +23,9 @@ import { resolveNonServiceDataDir } from "../resolve.ts";
 import { printStartEvents } from "../start-events.ts";
 import { ok, warn } from "../style.ts";
 import { endFaults, reportRestored, resolveVictims } from "./chaos-run.ts";
+import { forProgress, type OutputFlags, printFaultJson } from "./fault-output.ts";
 
-export interface LifecycleFlags {
+export interface LifecycleFlags extends OutputFlags {
   readonly dataDir?: string;
   readonly all?: boolean;
   readonly rolling?: boolean;
@@ -37,11 +40,21 @@ export async function start(names: readonly string[], flags: LifecycleFlags, out
   const victims = await resolveVictims(dataDir, names, { isRepair: true });
   // `startCluster` refuses both names and `--all`, and neither of them.
   if (all !== names.length > 0) await endFaults(dataDir, { verbs: listVerbsEndedBy("start"), ...(!all && { victims }) });
-  if (victims.services.length > 0 && !all) return reportRestored(victims, out);
-  const ofNodes = all || names.length === 0 ? undefined : await runOnHollowNodes({ dataDir, names: victims.masters, action: "start" }, out);
+  if (victims.services.length > 0 && !all) return reportRestored(dataDir, { action: "start", ...victims }, flags, out);
+  const ofNodes =
+    all || names.length === 0
+      ? undefined
+      : await runOnHollowNodes({ dataDir, names: victims.masters, action: "start", output: flags.output }, out);
   if (ofNodes !== undefined) return ofNodes;
-  await startCluster({ dataDir, names: all ? names : victims.masters, all, report: printStartEvents(dataDir, out) });
-  return EXIT.done;
+  const print = printStartEvents(dataDir, forProgress(out, flags));
+  const started = { masters: [] as string[], nodes: [] as string[] };
+  const report = (event: StartEvent): void => {
+    if (event.kind === "masterStarted") started.masters.push(event.name);
+    if (event.kind === "nodeStarted") started.nodes.push(event.name);
+    print(event);
+  };
+  await startCluster({ dataDir, names: all ? names : victims.masters, all, report });
+  return flags.output === "json" ? printFaultJson({ action: "start", ...started }, await observeLocalCluster(dataDir), out) : EXIT.done;
 }
 
 export async function down(flags: LifecycleFlags, out: Out): Promise<ExitCode> {

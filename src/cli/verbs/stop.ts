@@ -6,7 +6,8 @@ import type { Out } from "../out.ts";
 import { resolveNonServiceDataDir } from "../resolve.ts";
 import { printStartEvents } from "../start-events.ts";
 import { disturbServices, recordFault, resolveVictims } from "./chaos-run.ts";
-import { chooseAll, reportFault, resolveName } from "./kill.ts";
+import { forProgress, reportFault } from "./fault-output.ts";
+import { chooseAll, resolveName } from "./kill.ts";
 import type { LifecycleFlags } from "./lifecycle.ts";
 
 /** Implements `trimast stop`, the counterpart of `trimast start NAME`. A master that is down already is no error. */
@@ -15,8 +16,8 @@ export async function stop(requested: readonly string[], flags: LifecycleFlags, 
     throw new CliError("TE0002", "stop needs the name of a master", { fix: "trimast stop m2; to stop the whole cluster: trimast down" });
   const dataDir = resolveNonServiceDataDir(flags.dataDir, process.env);
   const { masters: resolved, services } = await resolveVictims(dataDir, requested);
-  if (services.length > 0) return disturbServices(dataDir, { verb: "stop", services }, out);
-  const ofNodes = await runOnHollowNodes({ dataDir, names: resolved, action: "stop" }, out);
+  if (services.length > 0) return disturbServices(dataDir, { verb: "stop", services }, flags, out);
+  const ofNodes = await runOnHollowNodes({ dataDir, names: resolved, action: "stop", output: flags.output }, out);
   if (ofNodes !== undefined) return ofNodes;
   const { nodes, masters } = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), resolved);
   if (nodes[0] !== undefined)
@@ -31,9 +32,14 @@ export async function stop(requested: readonly string[], flags: LifecycleFlags, 
   ).map(({ name }) => name);
   if (running.length > 0) {
     await recordFault(dataDir, { verb: "stop", masters: running });
-    await stopNamedMasters(dataDir, running, printStartEvents(dataDir, out));
+    await stopNamedMasters(dataDir, running, printStartEvents(dataDir, forProgress(out, flags)));
   }
   const names = [...running, ...masters.filter(isDown)];
   const what = `${names.join(", ")} ${names.length === 1 ? "is" : "are"} stopped`;
-  return reportFault(what, `trimast start ${names.join(" ")}`, await observeLocalCluster(dataDir), out);
+  return reportFault(
+    { action: "stop", masters: names, what, undo: `trimast start ${names.join(" ")}` },
+    await observeLocalCluster(dataDir),
+    flags,
+    out,
+  );
 }

@@ -89,11 +89,14 @@ export async function actOnHollowNodes(
   return (await sendToAll(false)).flat();
 }
 
-/** Applies `start` or `heal` to all nodes that have a fault. Returns the processes whose nodes may still have one. */
-export async function repairHollowNodes(dataDir: string, file: ClusterFile, action: "start" | "heal"): Promise<readonly string[]> {
+/** Applies `start` or `heal` to all nodes that have a fault. Returns those nodes, and the processes whose nodes may still have one. */
+export async function repairHollowNodes(
+  dataDir: string,
+  file: ClusterFile,
+  action: "start" | "heal",
+): Promise<{ readonly nodes: readonly string[]; readonly silentProcesses: readonly string[] }> {
   const { failed, silentProcesses } = await observeFailedNodes(dataDir, file);
   const names = new Set(failed.flatMap(({ name, fault }) => (["kill", "stop"].includes(fault) === (action === "start") ? name : [])));
   const nodes = names.size === 0 ? [] : listHollowNodes(file).filter(({ name }) => names.has(name));
-  await actOnHollowNodes({ dataDir, file }, nodes, action);
-  return silentProcesses;
+  return { nodes: await actOnHollowNodes({ dataDir, file }, nodes, action), silentProcesses };
 }

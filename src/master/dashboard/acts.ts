@@ -67,7 +67,10 @@ export async function actOn(dataDir: string, asked: Asked): Promise<void> {
       checkPauseOrResume(view, name, act);
       return send(member, "SIGCONT");
     case "heal": {
-      const unhealed = [...(await healMasters(() => observeCluster(dataDir))), ...(await repairHollowNodes(dataDir, view.file, "heal"))];
+      const unhealed = [
+        ...(await healMasters(() => observeCluster(dataDir))),
+        ...(await repairHollowNodes(dataDir, view.file, "heal")).silentProcesses,
+      ];
       if (unhealed.length > 0) throw new ActionRejectedError(`ended the injected faults of all masters but ${unhealed.join(", ")}`);
       return;
     }

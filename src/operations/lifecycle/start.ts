@@ -91,7 +91,7 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
     started.add(...nodeProcessNames);
   } else if (await hasQuorumOnceConnected(dataDir, report)) {
     // With --all, the nodes and other components are started too, but they cannot become ready without a quorum.
-    await repairHollowNodes(dataDir, file, "start");
+    for (const name of (await repairHollowNodes(dataDir, file, "start")).nodes) report({ kind: "nodeStarted", name });
     await startStoppedComponents(dataDir, started, report);
   }
 

@@ -19,7 +19,7 @@ import { resolveSourceSnapshot } from "./from-backup.ts";
 import { KillableClock } from "./killable-clock.ts";
 import { Masters } from "./masters.ts";
 import { dialNodes, type RunningNodes, startNodes } from "./nodes.ts";
-import { checkOptions } from "./options.ts";
+import { checkOptions, refuseName } from "./options.ts";
 import { Ports } from "./ports.ts";
 import { createApiProxy, createStoreProxy, routeToServing } from "./proxies.ts";
 import { recordStore } from "./recording.ts";
@@ -148,8 +148,7 @@ async function startComponents(
     // Writes the history that the store still retains to a file.
     record: (file) => advanceTimeUntilSettled(recordStore(store, clock, file)),
     stop: async (...names: readonly unknown[]) => {
-      // `trimast stop m2` stops one master, so a test that writes the same here must not lose its whole cluster.
-      if (typeof names[0] === "string") throw new TypeError(`stop() ends the whole cluster, and takes no name: use kill("${names[0]}")`);
+      refuseName(names);
       stopping ??= advanceTimeUntilSettled(disposers.dispose());
       return stopping;
     },

@@ -63,3 +63,8 @@ function unknownOptionMessage(name: string): string {
   const suggestion = nearest(name, [...OPTIONS, ...VIRTUAL_TIME_OPTIONS]);
   return `a cluster has no option ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`;
 }
+
+/** `trimast stop m2` stops one master, so a test that writes the same must not lose its whole cluster. Hooks of test runners pass objects. */
+export function refuseName([name]: readonly unknown[]): void {
+  if (typeof name === "string") throw new TypeError(`stop() ends the whole cluster, and takes no name: use kill("${name}")`);
+}

@@ -5,7 +5,7 @@ import type { Identifiers } from "../../lib/host/index.ts";
 import { startInWorld } from "./cluster.ts";
 import { followStore } from "./follow-store.ts";
 import { resolveSourceSnapshot } from "./from-backup.ts";
-import { checkOptions } from "./options.ts";
+import { checkOptions, refuseName } from "./options.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 import { Trace } from "./trace.ts";
 import type { ClusterOptions, TestCluster } from "./types.ts";
@@ -85,7 +85,8 @@ async function startAt({ seed, generation, startMs, from: original }: Beginning,
   const trace = new Trace();
   const following = followStore(store, world, from === undefined ? 0 : (member()?.mvcc.revision() ?? 0), (events) => trace.add(events));
   const now = (): Date => new Date(time.clock.wallMs());
-  const stop = async (): Promise<void> => {
+  const stop = async (...names: readonly unknown[]): Promise<void> => {
+    refuseName(names);
     following.stop();
     await cluster.stop();
     time.end();

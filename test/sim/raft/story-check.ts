@@ -44,7 +44,8 @@ export class StoryCheck {
   /** Runs one step of a member, and observes it. */
   step(id: MemberId, raft: Raft, events: readonly RaftEvent[]): Effects {
     const { commit, lastIndex } = raft.status();
-    const before = range(commit + 1, lastIndex).map((index) => ({ index, term: raft.termAt(index as Index) }));
+    const mayDiscard = events.some((event) => event.kind === "receive" && ["append", "snapshot"].includes(event.message.kind));
+    const before = range(commit + 1, mayDiscard ? lastIndex : 0).map((index) => ({ index, term: raft.termAt(index as Index) }));
     const effects = raft.stepAll(events);
     const atMs = ++this.#steps;
     for (const event of events) {
@@ -58,9 +59,10 @@ export class StoryCheck {
       if (kind === "empty" && !this.#winners.has(term)) this.#winners.set(term, id);
 
     const decisions = effects.decisions ?? [];
+    const gone = before.filter(({ index, term }) => raft.termAt(index as Index) !== term).map(({ index }) => index);
+    if (decisions.length + gone.length === 0) return effects;
     const discarded = decisions.filter((decision) => decision.kind === "discarded");
     const told = [...new Set(discarded.flatMap((one) => range(one.firstIndex, Math.min(one.lastIndex, lastIndex))))].sort((a, b) => a - b);
-    const gone = before.filter(({ index, term }) => raft.termAt(index as Index) !== term).map(({ index }) => index);
     // Entries below a snapshot are compacted, whether or not they were committed in the same step.
     const isVisible = (index: number): boolean => index >= raft.firstIndex() - (effects.installSnapshot === null ? 0 : 1);
     expectSame(`as discarded by ${nameOf(id)}`, told.filter(isVisible), gone.filter(isVisible));

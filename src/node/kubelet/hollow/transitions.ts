@@ -121,6 +121,8 @@ export function reboot(pod: Pod, before: Views, how: Exit, now: string): Views {
 
 /** Returns the containers that must start again, because their image has changed or their resize policy demands it. */
 export function listOutdated(pod: Pod): readonly Container[] {
+  // A status from a real kubelet, as in an imported cluster, spells the same image differently.
+  if ((pod.status?.observedGeneration ?? 1) >= (pod.metadata.generation ?? 1)) return [];
   const statuses = listStatuses(pod);
   return containersOf(pod).filter(({ name, image = "", resources = {}, resizePolicy = [] }) => {
     const status = statuses.find((one) => one.name === name);

@@ -220,7 +220,10 @@ export class StoreMember {
 
   #createWriter(fatal: (error: unknown) => void): LogWriter {
     return new LogWriter(this.#wal, this.#promise, {
-      persisted: (last) => this.#loop.enqueue({ kind: "persisted", term: last.term, index: last.index }),
+      persisted: (last) => {
+        if (this.traces.isTracing) this.traces.synced(last);
+        this.#loop.enqueue({ kind: "persisted", term: last.term, index: last.index });
+      },
       commitPersisted: (commit) => this.#loop.enqueue({ kind: "commitPersisted", commit }),
       send: (messages) => this.peers.send(messages),
       nowMs: () => this.nowMs(),

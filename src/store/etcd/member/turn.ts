@@ -63,7 +63,7 @@ export class Turn {
     if (events.length > 0) {
       const effects = raft.stepAll(events);
       check(effects.installSnapshot === null, "snapshots are offered to raft by the installation alone");
-      if (traces.isTracing) traces.observe(events, effects, batch);
+      if (traces.isTracing) traces.observe(effects, batch);
       this.perform(effects, batch, nowMs);
     }
     this.#proposeDecisions(nowMs);

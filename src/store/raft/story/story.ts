@@ -83,9 +83,19 @@ export function tellStory(events: readonly QuorumEvent[]): readonly StoryLine[] 
     if (id !== undefined && !lines.has(id))
       lines.set(id, { id, atMs: event.atMs, term: event.term, kind: event.kind, text: describeEvent(event) });
   }
+  // A campaign that came to nothing would otherwise have no end in the story.
+  for (const event of events) {
+    if (event.kind !== "leaderKnown" || event.leader === event.member) continue;
+    const { member, leader, term, atMs, kind } = event;
+    const hasCampaigned = (lines.get(`campaign ${member} ${term}`)?.atMs ?? Number.POSITIVE_INFINITY) <= atMs;
+    const id = `follows ${member} ${term}`;
+    if (hasCampaigned && !lines.has(id))
+      lines.set(id, { id, atMs, term, kind, text: `${member} gave up, and follows ${leader}, the leader of term ${term}` });
+  }
   for (const election of elections) {
     const { term, atMs } = election;
     lines.set(`won ${term}`, { id: `won ${term}`, atMs, term, kind: "won", text: describeElection(election, events) });
   }
-  return [...lines.values()].sort((a, b) => a.atMs - b.atMs);
+  const rankOf = ({ kind }: StoryLine): number => ["won", "leaderKnown", "discarded"].indexOf(kind);
+  return [...lines.values()].sort((a, b) => a.atMs - b.atMs || rankOf(a) - rankOf(b));
 }

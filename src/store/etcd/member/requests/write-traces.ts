@@ -1,7 +1,7 @@
 import { type Bytes, type Index, type MemberId, majority, NO_MEMBER, type Term } from "../../../../lib/base/index.ts";
 import { resolvesWithin } from "../../../../lib/host/index.ts";
 import { type AnswerInit, type Call, CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
-import type { Effects, Raft, RaftEvent } from "../../../raft/index.ts";
+import type { Effects, LogPosition, Raft } from "../../../raft/index.ts";
 import type { TraceStep, WriteTrace, WriteWait } from "../../../raft/story/index.ts";
 import { EtcdError } from "../../api/index.ts";
 import type { Peers } from "../../peer/index.ts";
@@ -69,7 +69,7 @@ class Trace {
     if (this.steps.length < STEPS_MAX) this.steps.push({ ...step, member: member.history.nameOf(member.id), ms: member.nowMs() });
   }
 
-  observe(events: readonly RaftEvent[], effects: Effects, batch: readonly Waiter<Applied>[]): void {
+  observe(effects: Effects, batch: readonly Waiter<Applied>[]): void {
     const { history, peers } = this.#member;
     for (const decision of effects.decisions ?? []) {
       if (decision.kind === "leaderLost" || decision.kind === "steppedDown") this.add({ kind: "noLeader" });
@@ -88,16 +88,23 @@ class Trace {
       this.leaders.add(forward.to);
       this.add({ kind: "forwarded", leader: history.nameOf(forward.to) });
     }
-    this.#followEntry(events);
+    this.#followEntry();
     const entry = effects.persist?.entries.find(isTraced);
     if (entry === undefined) return;
     this.#entry = { index: entry.index, term: entry.term, syncedBy: new Set(), isCommitted: false };
     this.add({ kind: "appended", index: entry.index, term: entry.term });
-    this.#followEntry([]);
+    this.#followEntry();
   }
 
-  #followEntry(events: readonly RaftEvent[]): void {
-    const { raft, id, history } = this.#member;
+  synced(syncer: MemberId, { index, term }: LogPosition): void {
+    const entry = this.#entry;
+    if (entry === undefined || index < entry.index || term < entry.term || entry.syncedBy.has(syncer)) return;
+    entry.syncedBy.add(syncer);
+    this.add({ kind: "synced", by: this.#member.history.nameOf(syncer) });
+  }
+
+  #followEntry(): void {
+    const { raft } = this.#member;
     const entry = this.#entry;
     if (entry === undefined) return;
     const { lastIndex, commit } = raft.status();
@@ -105,12 +112,7 @@ class Trace {
       this.#entry = undefined;
       return this.add({ kind: "discarded" });
     }
-    const hasOwnSync = events.some((event) => event.kind === "persisted" && event.index >= entry.index && event.term >= entry.term);
-    const peers = [...raft.progress()].flatMap(([peer, { match }]) => (match >= entry.index ? peer : []));
-    for (const syncer of new Set(hasOwnSync ? [id, ...peers] : peers).difference(entry.syncedBy)) {
-      entry.syncedBy.add(syncer);
-      this.add({ kind: "synced", by: history.nameOf(syncer) });
-    }
+    for (const [peer, { match }] of raft.progress()) this.synced(peer, { index: match, term: entry.term });
     if (!entry.isCommitted && commit >= entry.index) this.add({ kind: "committed" });
     entry.isCommitted = commit >= entry.index;
   }
@@ -125,11 +127,16 @@ export class WriteTraces {
   }
 
   /** Call this after each step of Raft, before its messages are sent. */
-  observe(events: readonly RaftEvent[], effects: Effects, batch: readonly Waiter<Applied>[]): void {
+  observe(effects: Effects, batch: readonly Waiter<Applied>[]): void {
     for (const trace of this.#traces) {
       if (trace.command === undefined && this.#member.nowMs() - trace.beganMs > UNFETCHED_MS_MAX) this.#traces.delete(trace);
-      else trace.observe(events, effects, batch);
+      else trace.observe(effects, batch);
     }
+  }
+
+  /** Call this when the log is durable up to this entry. Raft learns of that only in its next step. */
+  synced(last: LogPosition): void {
+    for (const trace of this.#traces) trace.synced(this.#member.id, last);
   }
 
   get isTracing(): boolean {
@@ -183,12 +190,14 @@ export class WriteTraces {
     const response = (await resolvesWithin(call, TRACE_FETCH_MS_MAX, member.parts.host.clock)) ? await call : "unreachable";
     if (response === "unreachable" || response.error !== "") return undefined;
     const steps = JSON.parse(response.traceJson) as readonly TraceStep[];
-    // The estimate is corrected where it would put an effect before its cause: the leader appends after the forwarding, and before us.
+    // The estimate is corrected where it would put an effect before its cause, such as the leader's append before the forwarding.
     const name = member.history.nameOf(leader);
     const forwardedMs = ownSteps.find((step) => step.kind === "forwarded" && step.leader === name)?.ms ?? 0;
     const findMs = (among: readonly TraceStep[], kind: string): number => among.findLast((step) => step.kind === kind)?.ms ?? Number.NaN;
     const latest = ["appended", "committed"].map((kind) => findMs(ownSteps, kind) - findMs(steps, kind) - 0.001).filter(Number.isFinite);
-    const offsetMs = Math.max(forwardedMs - (steps[0]?.ms ?? 0), Math.min((sentMs + member.nowMs()) / 2, ...latest));
+    const learned = steps.filter((step) => step.kind === "synced" && step.by === member.history.nameOf(member.id));
+    const earliest = [findMs(ownSteps, "synced") - findMs(learned, "synced") + 0.001].filter(Number.isFinite);
+    const offsetMs = Math.max(forwardedMs - (steps[0]?.ms ?? 0), ...earliest, Math.min((sentMs + member.nowMs()) / 2, ...latest));
     return steps.map((step) => ({ ...step, ms: step.ms + offsetMs }));
   }
 
