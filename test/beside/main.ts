@@ -9,6 +9,7 @@ import { etcdctlCommand } from "./etcdctl/compare.ts";
 import type { Look } from "./facts.ts";
 import { historiesCommand, judgeCommand } from "./histories.ts";
 import { startKubernetes } from "./kubernetes.ts";
+import { nodeFailuresCommand } from "./node-failures.ts";
 import { startTrimast } from "./plane.ts";
 import { type Plays, playAll } from "./play.ts";
 import { FACTS, parseScenarios, type Scenario } from "./scenario.ts";
@@ -81,6 +82,7 @@ const COMMANDS = new Map(
     etcdctl: etcdctlCommand,
     histories: historiesCommand,
     judge: judgeCommand,
+    "node-failures": nodeFailuresCommand,
     "stale-writes": recordStaleWritesCommand,
     "tenant-paths": recordTenantPathsCommand,
   }),

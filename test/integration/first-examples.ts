@@ -206,6 +206,7 @@ export const RUN_ELSEWHERE: Readonly<Record<string, string>> = {
   "operations/across-machines.md": "first-examples.test.ts",
   "operations/masters-by-hand.md": "across-machines.test.ts",
   "setup/install.md": "outgoing.test.ts",
+  "store/raft.md": "install.test.ts",
   "testing/faults.md": "outgoing.test.ts",
 };
 

@@ -1,3 +1,4 @@
+import { encodeJson } from "../../lib/base/index.ts";
 import { labelValueErrors, qualifiedNameErrors } from "./names.ts";
 import { asInt64, parseQuantity, QuantityError, signOf } from "./quantity.ts";
 
@@ -56,7 +57,7 @@ function findAmountProblem(amount: unknown, { isWhole }: { readonly isWhole: boo
     return isWhole && asInt64(quantity) === undefined ? `${amount} is not a whole number` : undefined;
   } catch (error) {
     if (!(error instanceof QuantityError)) throw error;
-    return `${JSON.stringify(amount)} is not a quantity such as 4, 500m or 16Gi`;
+    return `${encodeJson(amount)} is not a quantity such as 4, 500m or 16Gi`;
   }
 }
 
@@ -80,7 +81,7 @@ function findTaintsProblem(taints: unknown): string | undefined {
   const seen = new Set<string>();
   for (const text of taints) {
     const taint = typeof text === "string" ? parseTaint(text) : undefined;
-    if (taint === undefined) return `${JSON.stringify(text)} is not KEY[=VALUE]:EFFECT, with one of ${TAINT_EFFECTS.join(", ")}`;
+    if (taint === undefined) return `${encodeJson(text)} is not KEY[=VALUE]:EFFECT, with one of ${TAINT_EFFECTS.join(", ")}`;
     if (seen.size === seen.add(`${taint.key}:${taint.effect}`).size) return `${taint.key}:${taint.effect} is given twice`;
   }
   return undefined;

@@ -9,6 +9,7 @@ import {
   ZONE_LABEL,
   zoneOfNode,
 } from "../../../kube/meta/index.ts";
+import { encodeJson, parseJson } from "../../../lib/base/index.ts";
 import { DEFAULT_CAPACITY } from "./limits.ts";
 
 export interface HollowNodeSpec {
@@ -36,7 +37,7 @@ export const SETTINGS_ANNOTATION = "hollow.trimast.dev/settings";
 export function hollowNode(name: string, i: number, settings: NodeSettings = {}): HollowNodeSpec {
   const { cpu, memory, pods, resources, labels, taints = [], zone } = settings;
   const amounts = Object.entries({ cpu, memory, pods, ...resources }).filter(([, amount]) => amount !== undefined);
-  const chosen = JSON.stringify({ resources, labels, taints: settings.taints, zone });
+  const chosen = encodeJson({ resources, labels, taints: settings.taints, zone });
   return {
     name,
     taints: taints.flatMap((text) => parseTaint(text) ?? []),
@@ -120,7 +121,7 @@ export function nodeLease(name: string, uid: string, renewTime: string, leaseSec
 /** An annotation that someone has damaged names nothing to take back. */
 function parseChosen(text: string | undefined): NodeSettings {
   try {
-    const settings = JSON.parse(text ?? "{}") as NodeSettings;
+    const settings = parseJson(text ?? "{}") as NodeSettings;
     return findNodeSettingsProblem(settings) === undefined ? settings : {};
   } catch {
     return {};

@@ -1,5 +1,5 @@
 import type { Pod } from "../../../kube/api/index.ts";
-import { backoffMs } from "../../../lib/base/index.ts";
+import { backoffMs, maxOf } from "../../../lib/base/index.ts";
 import { changedResources, containersOf } from "../config/index.ts";
 import { DEADLINE } from "../plan/index.ts";
 import { CRASH_LOOP, CREATING, type Exit, listStatuses, readViews, type Views, waitsWith } from "./containers.ts";
@@ -161,5 +161,5 @@ function selects({ selector: s, next, from }: Stage, pod: Pod): boolean {
 
 function crashBackoffMs(pod: Pod): number {
   const counts = listStatuses(pod).flatMap(({ state, restartCount }) => (state?.waiting?.reason === CRASH_LOOP ? restartCount : []));
-  return backoffMs(Math.max(1, ...counts) - 1, CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX);
+  return backoffMs(maxOf([1, ...counts]) - 1, CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX);
 }

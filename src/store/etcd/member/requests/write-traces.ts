@@ -1,4 +1,4 @@
-import { type Bytes, type Index, type MemberId, majority, NO_MEMBER, type Term } from "../../../../lib/base/index.ts";
+import { type Bytes, type Index, type MemberId, majority, maxOf, minOf, NO_MEMBER, type Term } from "../../../../lib/base/index.ts";
 import { resolvesWithin } from "../../../../lib/host/index.ts";
 import { type AnswerInit, type Call, CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
 import type { Effects, LogPosition, Raft } from "../../../raft/index.ts";
@@ -197,7 +197,7 @@ export class WriteTraces {
     const latest = ["appended", "committed"].map((kind) => findMs(ownSteps, kind) - findMs(steps, kind) - 0.001).filter(Number.isFinite);
     const learned = steps.filter((step) => step.kind === "synced" && step.by === member.history.nameOf(member.id));
     const earliest = [findMs(ownSteps, "synced") - findMs(learned, "synced") + 0.001].filter(Number.isFinite);
-    const offsetMs = Math.max(forwardedMs - (steps[0]?.ms ?? 0), ...earliest, Math.min((sentMs + member.nowMs()) / 2, ...latest));
+    const offsetMs = maxOf([forwardedMs - (steps[0]?.ms ?? 0), ...earliest, minOf([(sentMs + member.nowMs()) / 2, ...latest])]);
     return steps.map((step) => ({ ...step, ms: step.ms + offsetMs }));
   }
 
