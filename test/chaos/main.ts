@@ -36,6 +36,7 @@ import { runPlannedChanges } from "./planned.ts";
 import { findTools, runProcedures } from "./procedures/run.ts";
 import { reportText } from "./report.ts";
 import { runKilledResizes } from "./resizes.ts";
+import { runKilledRestores } from "./restores-in-place.ts";
 import { isGood, runChaos } from "./run.ts";
 import { canIsolate, isIsolated, runIsolated } from "./sick/isolated.ts";
 import { startOurs } from "./sick/ours.ts";
@@ -126,6 +127,11 @@ async function resizes(): Promise<void> {
   const repeats = Number(values.repeats ?? 100);
   const interrupted = await runKilledResizes({ ...common, repeats });
   process.stdout.write(`${repeats} resizes ended without force, and a kill made ${interrupted} of them fail at first\n`);
+}
+async function restores(): Promise<void> {
+  const repeats = Number(values.repeats ?? 50);
+  const counts = await runKilledRestores({ ...common, repeats });
+  process.stdout.write(`${repeats} killed restores in place lost nothing: ${JSON.stringify(counts)}\n`);
 }
 async function webhooks(): Promise<void> {
   const load = { writers: Number(values.workers ?? 6), roundsMax: Number.POSITIVE_INFINITY };
@@ -352,6 +358,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   embedded,
   planned,
   resizes,
+  restores,
   ranges,
   writes,
   nodes,

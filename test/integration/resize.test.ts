@@ -198,14 +198,14 @@ if (IS_LONG_RUN)
       // While this test holds the command lock, the resize that came first cannot finish.
       const unlock = await lockCommands(at.path("d"));
       const resizes = [1, 2].map(() => at.run(["resize", "5", "--data-dir", "d"], { env: {} }));
-      expect((await Promise.race(resizes).finally(unlock)).stderr).toContain("another resize or rejoin is running");
+      expect((await Promise.race(resizes).finally(unlock)).stderr).toContain("another resize, rejoin or restore is running");
       await Promise.all(resizes);
       await expectVoters("m1 m2 m3 m4 m5");
 
       await done("stop", "m2", "m4");
       const unlockAgain = await lockCommands(at.path("d"));
       const rejoins = ["m2", "m4"].map((name) => at.run(["rejoin", name, "--data-dir", "d"], { env: {} }));
-      expect((await Promise.race(rejoins).finally(unlockAgain)).stderr).toContain("another resize or rejoin is running");
+      expect((await Promise.race(rejoins).finally(unlockAgain)).stderr).toContain("another resize, rejoin or restore is running");
       expect((await Promise.all(rejoins)).filter(({ code }) => code === 0)).toHaveLength(1);
       await expectVoters("m1 m2 m3 m4 m5");
       await done("snapshot", "save", "five.db");
@@ -222,5 +222,5 @@ if (IS_LONG_RUN)
 
 test("rejoin refuses while another command changes the members", async () => {
   onTestFinished(await lockCommands(at.path("d"), { scope: "membership" }));
-  expect(await refusal("rejoin", "m2")).toContain("TE0301 another resize or rejoin is running");
+  expect(await refusal("rejoin", "m2")).toContain("TE0301 another resize, rejoin or restore is running");
 });

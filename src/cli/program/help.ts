@@ -120,7 +120,10 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     snapshot: ["save, check and restore backups"],
     "snapshot save": ["save a backup of the running store", "snapshot save backup.db"],
     "snapshot status": ["check a backup and show its revision and size", "snapshot status backup.db"],
-    "snapshot restore": ["create a new cluster's data directory from a backup", "snapshot restore backup.db --data-dir restored"],
+    "snapshot restore": [
+      "create a cluster's data directory from a backup, or take a cluster back to one",
+      "snapshot restore backup.db --data-dir restored",
+    ],
     import: ["create a cluster from a stopped etcd's data directory, without modifying it", "import /var/lib/etcd"],
     verify: ["check stopped members' files and compare running members; read-only, exit code 0 if all data is intact", "verify"],
     resize: ["grow or shrink a running local cluster to 1, 3 or 5 masters; if interrupted, run it again", "resize 5"],

@@ -110,7 +110,13 @@ function addSnapshots(command: Command, out: Out, done: Done): void {
     .command("status <file>")
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]))
     .action(async (file, flags) => done(await (await snapshot()).printSnapshotStatus(file, flags, out)));
-  newCluster(command.command("restore <file>").requiredOption("--data-dir <dir>", "directory of the restored cluster, for up --data-dir"))
+  newCluster(
+    command
+      .command("restore <file>")
+      .option("--data-dir <dir>", "directory of the restored cluster, for up --data-dir (default with --in-place: .trimast)"),
+  )
+    .option("--in-place", "replace the data of a cluster of up, which may be running; its addresses, keys and former data are kept")
+    .option("-y, --yes", "with --in-place: do not ask for confirmation")
     .option(
       "--from <path>",
       "take roles, nodes, ports and keys from this data directory or FILE.cluster (default: the one beside the backup)",

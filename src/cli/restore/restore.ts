@@ -29,10 +29,15 @@ export interface RestoreFlags extends ClusterFlags {
   readonly markCompacted?: boolean;
 }
 
+interface InPlaceFlags {
+  readonly inPlace?: boolean;
+  readonly yes?: boolean;
+}
+
 /** Passed instead of `process.env` where TRIMAST_ environment variables are to be ignored. */
 const EMPTY_ENV = {};
 
-export async function restore(file: string, flags: RestoreFlags, out: Out): Promise<ExitCode> {
+function readBumpRevision(flags: Partial<RestoreFlags>): number | undefined {
   const requestedBump = wholeNumber(flags.bumpRevision, "--bump-revision");
   if (requestedBump < 0) throw new CliError("TE0002", "--bump-revision must not be negative", { fix: "write a positive number" });
   const isBumped = requestedBump > 0;
@@ -45,7 +50,18 @@ export async function restore(file: string, flags: RestoreFlags, out: Out): Prom
       },
     );
   }
-  const bumpRevision = flags.bumpRevision === undefined ? undefined : requestedBump;
+  return flags.bumpRevision === undefined ? undefined : requestedBump;
+}
+
+export async function restore(file: string, { inPlace, ...typed }: Partial<RestoreFlags> & InPlaceFlags, out: Out): Promise<ExitCode> {
+  const bumpRevision = readBumpRevision(typed);
+  if (inPlace) return (await import("./in-place.ts")).runRestoreInPlace({ file, bumpRevision, command: formatCommandLine() }, typed, out);
+  if (typed.dataDir === undefined)
+    throw new CliError("TE0001", "required option '--data-dir <dir>' not specified", {
+      fix: "add --data-dir NEW for a new cluster, or --in-place to replace the data of the cluster that you have",
+    });
+  if (typed.yes) throw new CliError("TE0001", "--yes requires --in-place", { fix: "leave it out" });
+  const flags = { ...typed, dataDir: typed.dataDir };
   const restored = await restoreSnapshot({ ...(await resolveDestination(flags)), file, bumpRevision });
   for (const [name, member] of restored.members)
     out.print(ok(out.style, `${name} restored at revision ${member.revision}: ${describeMember(member)}`));
@@ -53,7 +69,7 @@ export async function restore(file: string, flags: RestoreFlags, out: Out): Prom
     `the snapshot holds Kubernetes data: revision raised by ${restored.bumpRevision} and marked compacted, ` +
     "so that clients relist (disable this with --bump-revision 0)";
   // Without --bump-revision, a snapshot that holds Kubernetes data is bumped by default, so tell the user.
-  if (restored.bumpRevision !== requestedBump) out.print(ok(out.style, bumpNotice));
+  if (restored.bumpRevision !== (bumpRevision ?? 0)) out.print(ok(out.style, bumpNotice));
   return printRestored(restored, flags, out);
 }
 

@@ -20,6 +20,7 @@ export { findPathBeforeMove, withoutOriginalProcesses } from "./copied-directory
 export { watchForDirectoryRemoval } from "./directory-gone.ts";
 export { moveDurably, replaceFile, syncDirectory, syncFile, syncTree } from "./durable-file.ts";
 export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning, type SpareMaster } from "./formats.ts";
+export { type FormerData, planFormerData } from "./former-data.ts";
 export { defaultDataDir, detectClusterKind } from "./kind.ts";
 export { type LogLine, tailLog } from "./log-tail.ts";
 export {

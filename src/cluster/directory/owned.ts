@@ -81,7 +81,7 @@ export const MEMBER_FOLDER: OwnedFolder = {
     [/^member$/, NESTED_STORE],
     [/^fixtures$/, FIXTURES],
     [/^images$/, IMAGES],
-    [/^(restoring\.new|before-rejoin-\d+)$/, MEMBER_DATA],
+    [/^(restoring\.new|before-(rejoin|restore)-\d+)$/, MEMBER_DATA],
   ],
 };
 

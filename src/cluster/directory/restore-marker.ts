@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { isFlocked, type ProcessRef } from "../../lib/host/process/index.ts";
 import { FILE_MODE } from "../limits/index.ts";
 import { replaceFile, syncDirectory } from "./durable-file.ts";
+import { FORMER_DATA_FOLDER, type FormerData } from "./former-data.ts";
 import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.ts";
 import { isAlive } from "./process-state.ts";
 import { StartRefused } from "./start-failures.ts";
@@ -26,6 +27,8 @@ export interface RestoreMarker {
   readonly logs: Readonly<Record<string, string>>;
   /** A fingerprint of each volume that was moved into place, keyed by its relative path. */
   readonly volumes: Readonly<Record<string, string>>;
+  /** This is set if the restore replaces the data of an existing cluster. */
+  readonly former?: FormerData;
 }
 export const EMPTY_MARKER: RestoreMarker = { members: [], logs: {}, volumes: {} };
 
@@ -49,7 +52,8 @@ function parseMarker(text: string): RestoreMarker | "unreadable" {
     const marker = JSON.parse(text) as RestoreMarker;
     const isValid =
       marker.members.every(isSinglePathSegment) && [marker.logs, marker.volumes].every((map) => typeof map === "object" && map !== null);
-    return isValid ? marker : "unreadable";
+    const hasValidFolder = marker.former === undefined || FORMER_DATA_FOLDER.test(marker.former.folder);
+    return isValid && hasValidFolder ? marker : "unreadable";
   } catch {
     return "unreadable";
   }

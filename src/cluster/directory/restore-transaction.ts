@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { flockDirectory, getProcessRef } from "../../lib/host/process/index.ts";
 import { DIRECTORY_MODE } from "../limits/index.ts";
 import { syncDirectory, syncTree } from "./durable-file.ts";
+import { type FormerData, putFormerDataBack, setFormerDataAside } from "./former-data.ts";
 import { isLockFile, STAGING_FOLDER } from "./paths.ts";
 import {
   createMarker,
@@ -31,6 +32,9 @@ class ConcurrentRestore extends DirectoryNotEmpty {}
  *
  * After an error, the caller calls `rollBack`. After a crash, the marker stays and the user retries the restore.
  *
+ * A restore in place (`beginInPlace`) finds data in the members' directories. `publish` first moves it aside, and `rollBack` moves it back.
+ * After a crash, `resumeInPlace` allows that rollback, so the cluster has its former data until `finish` has removed the marker.
+ *
  * Both a rollback and a retry delete the members' restored files. The fingerprints make that safe: versions before 0.4.0 ignore the
  * marker, so a member may have started and accepted writes in the meantime. Its log then no longer matches, and its files are kept.
  */
@@ -55,6 +59,7 @@ export class RestoreTransaction {
    */
   static begin(root: string, { command, members }: Pick<RestoreMarker, "command" | "members">): RestoreTransaction {
     const previousMarker = readInterruptedMarker(root);
+    if (previousMarker?.former !== undefined) throw new DirectoryNotEmpty(`${root} has a cluster, whose restore in place did not finish`);
     const affectedMembers = new Set([...members, ...(previousMarker?.members ?? [])]);
     for (const member of affectedMembers) {
       // Files that the interrupted attempt has published do not count as data, as long as they match their fingerprint.
@@ -70,6 +75,46 @@ export class RestoreTransaction {
       const isConcurrentRestore = error instanceof ConcurrentRestore || (error as NodeJS.ErrnoException).code === "EEXIST";
       if (isConcurrentRestore) transaction.#unlock();
       else transaction.rollBack();
+      throw error;
+    }
+    return transaction;
+  }
+
+  /** Begins to replace the data of stopped members. Throws DirectoryNotEmpty if another restore has marked or locked the directory. */
+  static beginInPlace(
+    root: string,
+    attempt: Pick<RestoreMarker, "command" | "members"> & { readonly former: FormerData },
+  ): RestoreTransaction {
+    const transaction = new RestoreTransaction(root, undefined);
+    const unlock = flockDirectory(root);
+    if (unlock === "busy") throw new DirectoryNotEmpty(`another process is restoring ${root}, or has locked it`);
+    transaction.#unlock = unlock;
+    try {
+      if (readRestoreMarker(root) !== "absent") throw new DirectoryNotEmpty(`another restore into ${root} has not finished`);
+      // A rename creates this marker, because one that a crash had left empty would not tell that the former data is to be kept.
+      transaction.#saveMarker({ ...EMPTY_MARKER, ...attempt, owner: getProcessRef(process.pid) });
+    } catch (error) {
+      unlock();
+      throw error;
+    }
+    try {
+      for (const member of attempt.members) transaction.#createDirectory(join(root, member, STAGING_FOLDER));
+    } catch (error) {
+      transaction.rollBack();
+      throw error;
+    }
+    return transaction;
+  }
+
+  /** Takes over a restore in place whose process has died, so that the caller can roll it back. Returns undefined if there is none. */
+  static resumeInPlace(root: string): RestoreTransaction | undefined {
+    const marker = readRestoreMarker(root);
+    if (typeof marker !== "object" || marker.former === undefined || describeRunningRestore(root, marker) !== undefined) return undefined;
+    const transaction = new RestoreTransaction(root, marker);
+    try {
+      transaction.#lockRoot();
+    } catch (error) {
+      transaction.#unlock();
       throw error;
     }
     return transaction;
@@ -118,8 +163,10 @@ export class RestoreTransaction {
   /** Moves each member's staged files to their final location. */
   publish(): void {
     const stagingPath = (member: string): string => join(this.#root, member, STAGING_FOLDER);
-    const { members } = this.#marker;
+    const { members, former } = this.#marker;
     for (const member of members) syncTree(stagingPath(member));
+    // A fingerprint allows a rollback to delete the files in place, so it is recorded only when none of them is the former data.
+    if (former !== undefined) for (const member of members) setFormerDataAside(join(this.#root, member), former);
     const walFingerprints = Object.fromEntries(members.map((member) => [member, fingerprintWal(stagingPath(member))]));
     this.#saveMarker({ ...this.#marker, logs: walFingerprints });
     for (const member of members) moveOutOfStaging(join(this.#root, member));
@@ -136,8 +183,14 @@ export class RestoreTransaction {
   rollBack(): void {
     try {
       this.#discardMembers();
+      const { members, former, logs } = this.#marker;
+      if (former !== undefined) {
+        // The fingerprints must be gone before the former data returns, or a repeated rollback would take it for restored files.
+        if (!isEmpty(logs)) this.#saveMarker({ ...this.#marker, logs: {} });
+        putFormerDataBack(this.#root, members, former);
+      }
       // The marker must stay if other restored files may remain: those of the interrupted attempt, or persistent volumes.
-      const isStillIncomplete = this.#isRetry || !isEmpty(this.#marker.volumes);
+      const isStillIncomplete = (this.#isRetry && former === undefined) || !isEmpty(this.#marker.volumes);
       if (isStillIncomplete) {
         // Without an owner, the marker still prevents startup, but the restore no longer appears to be running.
         const { owner: _owner, ...marker } = this.#marker;
@@ -145,6 +198,8 @@ export class RestoreTransaction {
         return;
       }
       rmSync(markerPath(this.#root), { force: true });
+      // If a power cut brought this marker back, its rollback would undo the cluster's later changes of members and settings.
+      if (former !== undefined) syncDirectory(this.#root);
       for (const directory of this.#createdDirectories.toReversed()) removeIfUnused(directory);
     } catch {
       // The caller reports the first error.

@@ -11,7 +11,7 @@ const LOCK_WAIT_MS = 1_000;
 export async function withMembershipLock<T>(dataDir: string, report: ReportWarning, work: () => Promise<T>): Promise<T> {
   const unlock = await lockCommands(dataDir, { scope: "membership", waitMs: LOCK_WAIT_MS }).catch((error: unknown) => {
     if (!(error instanceof CommandLockTimeout)) throw error;
-    throw new OperationError("locked", `another resize or rejoin is running in ${dataDir}`, {
+    throw new OperationError("locked", `another resize, rejoin or restore is running in ${dataDir}`, {
       fix: "repeat the command when that one has ended",
     });
   });

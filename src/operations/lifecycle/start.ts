@@ -7,8 +7,10 @@ import {
   listLiveMasters,
   listLiveProcesses,
   masterDirectory,
+  readRestoreMarker,
   throwIfDataLost,
   throwIfRestoreUnfinished,
+  withCommandLock,
 } from "../../cluster/directory/index.ts";
 import {
   type ClusterView,
@@ -30,6 +32,7 @@ import {
   throwIfCopyOfRunningCluster,
 } from "../observe/index.ts";
 import { storedSettingsWarnings, syncSchedulerConfigCopy } from "../start/index.ts";
+import { settleInterruptedRestore } from "./interrupted-restore.ts";
 import { wrapMasterError } from "./master-errors.ts";
 import { type NodeEvent, splitNodeAndMasterNames, startNodes } from "./nodes.ts";
 import { recallRetiredMaster } from "./recall.ts";
@@ -64,6 +67,7 @@ export interface StartOptions {
  */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
   if (all && names.length > 0) throw new OperationError("usage", "start takes names or --all, not both", { fix: "leave one of them out" });
+  if (readRestoreMarker(dataDir) !== "absent") await withCommandLock(dataDir, () => settleInterruptedRestore(dataDir, report), report);
   throwIfRestoreUnfinished(dataDir);
   throwIfCopyOfRunningCluster(dataDir);
   await restoreSupervisor(dataDir, report);

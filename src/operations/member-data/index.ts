@@ -19,3 +19,4 @@ export { checkBackupCanBeServed } from "./backup-check.ts";
 export { isEtcdRunning, readRestoredMembers } from "./import.ts";
 export { pinIdentity, retireMember } from "./replacement.ts";
 export { restoreAnyBackup, restoreIntoMemory } from "./restore.ts";
+export { estimateRevision } from "./stored-revision.ts";

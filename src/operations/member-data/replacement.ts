@@ -48,7 +48,7 @@ export interface StoppedMaster {
 }
 
 /** These files are not moved with the old data, because they are not tied to a member ID. */
-const FILES_NOT_SET_ASIDE = /^(LOCK(\.fcntl)?|control\.sock|images|fixtures|snap|audit\.log.*|before-rejoin-\d+)$/;
+const FILES_NOT_SET_ASIDE = /^(LOCK(\.fcntl)?|control\.sock|images|fixtures|snap|audit\.log.*|before-(rejoin|restore)-\d+)$/;
 
 /**
  * Moves a member's data into a new subfolder, and returns its path, or undefined if there is no data. The directory itself may be a

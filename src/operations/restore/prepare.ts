@@ -3,6 +3,7 @@ import { join } from "node:path";
 import {
   type ClusterFile,
   detectClusterKind,
+  type FormerData,
   isMachineDirectory,
   isRemoteMaster,
   listLiveMasters,
@@ -56,8 +57,8 @@ export interface KeysSource {
 }
 
 export interface PreparedRestore {
-  /** Only "restore" continues the saved cluster with its keys. A "copy" is an independent cluster. */
-  readonly mode: "restore" | "copy";
+  /** Only "restore" continues the saved cluster with its keys. A "copy" is a new cluster, and "inPlace" keeps the directory's. */
+  readonly mode: "restore" | "copy" | "inPlace";
   readonly spec: ClusterSpec;
   /** The path of the file that the settings were read from, for use in messages. */
   readonly origin: string;
@@ -70,6 +71,10 @@ export interface PreparedRestore {
   readonly keysSource: KeysSource | undefined;
   /** The existing cluster in the directory, if the restore is in place. */
   readonly existingCluster: ClusterFile | undefined;
+  /** This is set if the members have data, which is then moved aside. */
+  readonly former?: FormerData;
+  /** By default, the restored store begins above this revision, whatever its data is. */
+  readonly revisionMin?: number;
 }
 
 /** Reads the settings that were saved with the snapshot and those in the target directory, and runs all checks. It writes nothing. */
@@ -82,7 +87,9 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
   const keysSource = readKeysSource(snapshotPath, destination);
   const existingCluster = readClusterFile(dataDir);
   if (existingCluster && listLiveMasters(existingCluster).length > 0)
-    throw new OperationError("clusterRunning", `the cluster in ${dataDir} is still running`);
+    throw new OperationError("clusterRunning", `the cluster in ${dataDir} is still running`, {
+      fix: "choose another --data-dir, or add --in-place to replace that cluster's data",
+    });
   await throwIfInOtherContainer(dataDir, existingCluster);
 
   // Merge the settings of the directory's existing cluster, of the backup and of the user's request.
@@ -181,6 +188,6 @@ function validateTargetDirectory(dataDir: string, { spec, memberNames, keysSourc
     throw new OperationError("directoryNotEmpty", `${pkiDirectory(dataDir)} holds other keys than ${keysSource.path}`, {
       fix:
         `choose another --data-dir, or move ${shellQuote(pkiDirectory(dataDir))} away; ` +
-        `to keep the existing keys, add --from ${shellQuote(dataDir)}`,
+        `to keep the existing keys, add --from ${shellQuote(dataDir)}; to replace the data of a cluster there, add --in-place`,
     });
 }

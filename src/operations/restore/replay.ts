@@ -32,7 +32,9 @@ export async function restoreRecording({ file, dataDir, toRevision, command }: R
   if (!existsSync(file))
     throw new OperationError("recordingUnreadable", `there is no file ${file}`, { fix: "create a recording with trimast record FILE" });
   if (!isUnused(dataDir))
-    throw new OperationError("directoryNotEmpty", `${dataDir} exists, and a recording can only be replayed into a new directory`);
+    throw new OperationError("directoryNotEmpty", `${dataDir} exists, and a recording can only be replayed into a new directory`, {
+      fix: "choose another --data-dir",
+    });
   const spec = await buildReplaySpec();
   const [master] = spec.masters;
   const name = master?.name ?? "";

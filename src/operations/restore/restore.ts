@@ -74,19 +74,20 @@ export async function writeSnapshot(options: SnapshotOptions, prepared: Prepared
   // Members that are restored one by one must arrive at the same revision and cluster ID.
   const kubernetesBump = member === undefined ? CLUSTER_LIMITS.computeRevisionBump(Date.now()) : CLUSTER_LIMITS.RESTORE_REVISION_BUMP;
   let [bumpRevision, spec] = [0, prepared.spec];
-  const decide = (hasKubernetes: boolean): number => {
+  const decide = (hasKubernetes: boolean, revision: number): number => {
     // An API server would write its own keys into the data of a plain etcd, and compact its history.
     if (!hasKubernetes && !hasSettings) spec = toStoreAlone(spec);
     // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
     // that the store has not reached, and miss changes.
-    bumpRevision = options.bumpRevision ?? (hasKubernetes ? kubernetesBump : 0);
+    const usualBump = hasKubernetes ? kubernetesBump : 0;
+    bumpRevision = options.bumpRevision ?? Math.max(usualBump, (prepared.revisionMin ?? 0) - revision);
     return bumpRevision;
   };
+  const omitsMasters = prepared.mode !== "restore" && options.bumpRevision !== 0;
   const restored = await writeCluster(options, prepared, {
     // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
     stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, savedVolumes) : NO_VOLUMES),
-    stageMember: (newMember) =>
-      restoreAnyBackup({ ...newMember, file, chooseBump: decide, omitsMasters: prepared.mode === "copy" }, verified),
+    stageMember: (newMember) => restoreAnyBackup({ ...newMember, file, chooseBump: decide, omitsMasters }, verified),
     getFinalSpec: () => spec,
   });
   return { ...restored, bumpRevision };
@@ -140,7 +141,7 @@ function writeCluster<Member extends RestoredMember>(
 ): Promise<RestoredCluster<Member>> {
   const { dataDir, command } = destination;
   const { memberNames, keysSource, warnings } = prepared;
-  return restoreInto(dataDir, { command, members: memberNames }, async (transaction) => {
+  return restoreInto(dataDir, { command, members: memberNames, former: prepared.former }, async (transaction) => {
     const stagedVolumes = await steps.stageVolumes();
     // Two copies of one backup may get the same ports, and must still differ.
     const oldClusterId = prepared.mode === "copy" ? randomUUID() : replacedClusterId(prepared.spec, destination);
@@ -190,6 +191,11 @@ const hasKeys = (dataDir: string): boolean => ["ca.crt", "ca.key", "sa.key"].eve
 function saveSettings(dataDir: string, prepared: PreparedRestore): void {
   const { origin, provenance, existingCluster } = prepared;
   const spec = withSchedulerConfig(dataDir, prepared);
+  if (prepared.mode === "inPlace") {
+    // The supervisor keeps running, so its entry and all others stay.
+    updateClusterFile(dataDir, (file) => file && { ...file, spec, provenance });
+    return;
+  }
   const metadata = {
     origin,
     provenance,

@@ -39,7 +39,25 @@ export async function stageVolumes(snapshotPath: string, dataDir: string, record
     return volumes.length === 0 ? NO_VOLUMES : { publish: async () => ({ kind: "missing", volumes }) };
   }
 
-  const { readVolumeIndex, unpackVolumes } = await importContainersModule();
+  const { unpackVolumes } = await importContainersModule();
+  const { index, paths } = await readArchivedVolumes(snapshotPath, dataDir);
+  const staging = join(dataDir, STAGING_FOLDER);
+  const alreadyStagedPath = index.paths.find((path) => existsSync(join(staging, path)));
+  if (alreadyStagedPath !== undefined) throw new OperationError("volumesFailed", `${join(staging, alreadyStagedPath)} already exists`);
+  mkdirSync(staging, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  // `unpackVolumes` gets the unfiltered paths. It validates them itself, and rejects an index that lists anything but volumes.
+  await unpackVolumes(archive, { base: staging, paths: index.paths }).catch(throwVolumesError);
+  return { publish: (transaction) => publish(dataDir, paths, transaction) };
+}
+
+/** Throws if the backup has an archive of volumes that cannot be restored into the directory. */
+export async function checkArchivedVolumes(snapshotPath: string, dataDir: string): Promise<void> {
+  if (existsSync(volumesBackupPath(snapshotPath))) await readArchivedVolumes(snapshotPath, dataDir);
+}
+
+async function readArchivedVolumes(snapshotPath: string, dataDir: string) {
+  const archive = volumesBackupPath(snapshotPath);
+  const { readVolumeIndex } = await importContainersModule();
   const index = await readVolumeIndex(archive).catch(throwVolumesError);
   const paths = index.paths.filter((path) => VOLUME_PATH.test(path));
   const conflictingPath = paths.find((path) => existsSync(join(dataDir, path)));
@@ -49,14 +67,7 @@ export async function stageVolumes(snapshotPath: string, dataDir: string, record
     });
   if (index.snapshot !== checksumOf(snapshotPath))
     throw new OperationError("volumesFailed", `${archive} was written with another snapshot than ${snapshotPath}`);
-
-  const staging = join(dataDir, STAGING_FOLDER);
-  const alreadyStagedPath = index.paths.find((path) => existsSync(join(staging, path)));
-  if (alreadyStagedPath !== undefined) throw new OperationError("volumesFailed", `${join(staging, alreadyStagedPath)} already exists`);
-  mkdirSync(staging, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  // `unpackVolumes` gets the unfiltered paths. It validates them itself, and rejects an index that lists anything but volumes.
-  await unpackVolumes(archive, { base: staging, paths: index.paths }).catch(throwVolumesError);
-  return { publish: (transaction) => publish(dataDir, paths, transaction) };
+  return { index, paths };
 }
 
 async function publish(dataDir: string, paths: readonly string[], transaction: RestoreTransaction): Promise<RestoredVolumes> {

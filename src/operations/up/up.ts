@@ -7,13 +7,13 @@ import {
   MasterFailed,
   readClusterFile,
   throwIfDataLost,
-  throwIfRestoreUnfinished,
   type Unlock,
   updateClusterFile,
   withCommandLock,
 } from "../../cluster/directory/index.ts";
 import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
 import { forgetNodeGroups, killDetachedSupervisor } from "../../cluster/processes/index.ts";
+import { settleInterruptedRestore } from "../lifecycle/index.ts";
 import {
   prepareUndo,
   readSchedulerWarnings,
@@ -32,7 +32,7 @@ import { completeRunningCluster } from "./running.ts";
 export async function upCluster(options: UpOptions): Promise<UpOutcome> {
   const { dataDir, settings } = options;
   const startOrComplete = async (unlock: Unlock): Promise<UpOutcome> => {
-    throwIfRestoreUnfinished(dataDir);
+    await settleInterruptedRestore(dataDir, options.report);
     const before = readStoredCluster(dataDir, settings.specifiesMasters);
     await throwIfInOtherContainer(dataDir, before);
     const isRunning = before !== undefined && (findLiveSupervisor(before) !== undefined || listLiveMasters(before).length > 0);
