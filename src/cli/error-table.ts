@@ -282,7 +282,7 @@ export const ERRORS = {
     EXIT.failed,
     "the directory is not empty",
     "A restore creates a new member's directory, and never overwrites existing files. Only `--in-place` replaces the data of a cluster of `up`.",
-    "choose another --data-dir; to take the cluster there back to a backup: trimast snapshot restore FILE --in-place",
+    fixFor("directoryHasData"),
   ),
   TE0603: defineError(
     EXIT.failed,

@@ -68,6 +68,11 @@ describe("a backup of Kubernetes", () => {
       expect([code, stdout + stderr]).toEqual([0, expect.stringContaining("not carried over: auditPolicy")]);
       expect((await request("copy", "GET", `${SECRETS}/saved`)).json()).toMatchObject({ data: { word: btoa("saved") } });
       expect((await request("copy", "GET", "/version")).json()).toMatchObject({ minor: "36" });
+      const trust = await until("the API publishes its CAs", async () => {
+        const response = await request("copy", "GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication");
+        return response.code === 200 && response.json();
+      });
+      expect(trust).toMatchObject({ data: { "client-ca-file": at.read("copy/pki/ca.crt") } });
       for (const key of ["ca.crt", "ca.key", "sa.key"]) expect(at.read(`copy/pki/${key}`)).not.toBe(at.read(`source/pki/${key}`));
       expect(readStartRecord(at.path("copy/m1"))?.clusterId).not.toBe(readStartRecord(at.path("source/m1"))?.clusterId);
       expect((await at.run([...UP, "--from", "b.db", "--data-dir", "copy"])).stderr).toMatch(
@@ -150,6 +155,8 @@ describe("a backup of Kubernetes", () => {
 
 describe("a restore in place", () => {
   const kv = (...args: readonly string[]): Promise<string> => at.done("kv", ...args, "--timeout", "60s", "--data-dir", "store");
+  const etcdctl = (...args: readonly string[]): Promise<string> =>
+    at.done("etcdctl", `--endpoints=${at.clusterFile("store").spec.masters[0]?.clientUrls[0]}`, "--command-timeout=60s", ...args);
   const keys = async (): Promise<string> => (await kv("get", "a", "z", "--keys-only")).trim().split(/\s+/).join();
   const revisionAfter = async (...args: readonly string[]): Promise<number> =>
     Number(/at revision (\d+)/.exec(await at.done(...args))?.[1]);
@@ -201,6 +208,20 @@ describe("a restore in place", () => {
   test("begins above the revision of an earlier restore", async () => {
     const raised = await revisionAfter(...inPlace("s.db", "store"), "--bump-revision", "900000000000000", "--mark-compacted");
     expect(await revisionAfter(...inPlace("s.db", "store"))).toBeGreaterThan(raised);
+  });
+
+  test("needs no user of the store, and neither does a test cluster's API", async () => {
+    for (const args of [
+      ["user", "add", "root:secret"],
+      ["user", "grant-role", "root", "root"],
+      ["auth", "enable"],
+    ])
+      await etcdctl(...args);
+    await etcdctl("--user", "root:secret", "snapshot", "save", "users.db");
+    await using cluster = await startCluster({ from: at.path("users.db") });
+    await cluster.client.json({ method: "GET", path: "/api/v1/namespaces/default" });
+    await at.done(...inPlace("s.db", "store"));
+    expect(await keys()).toBe("saved");
   });
 
   test("is named where a restore meets a cluster, and leaves the cluster running if it refuses", async () => {

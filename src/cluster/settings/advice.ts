@@ -143,6 +143,11 @@ const ADVICE = {
       other: "stop all members, and force a new cluster from one (see docs/operations/recovery.md)",
     };
   },
+  /** A restore has found files in its directory. */
+  directoryHasData: () => ({
+    up: "choose another --data-dir; to take the cluster there back to a backup: trimast snapshot restore FILE --in-place",
+    other: "choose another --data-dir",
+  }),
   /** No member has the data any more, so it must be restored from a backup. */
   allDataLost: ({ dataDir }) => {
     const restore = `trimast snapshot restore FILE${optionalFlag("data-dir", dataDir)}`;

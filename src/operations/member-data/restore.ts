@@ -23,9 +23,10 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
 
 const KUBERNETES_PREFIX = utf8("/registry/");
 
-/** These keys hold the addresses and roles of the saved cluster's masters. A new cluster's masters write their own. */
+/** These keys hold the addresses, roles and CAs of the saved cluster's masters. A new cluster's masters write their own. */
 const MASTER_KEY_PREFIXES = ["/registry/masterleases/", "/registry/leases/kube-system/apiserver-"];
 const MASTER_KEYS = [
+  "/registry/configmaps/kube-system/extension-apiserver-authentication",
   "/registry/services/endpoints/default/kubernetes",
   "/registry/endpointslices/default/kubernetes",
   "/registry/leases/kube-system/kube-controller-manager",
@@ -35,7 +36,8 @@ const MASTER_KEYS = [
 function describesMasters(recordKey: string, record: Bytes): boolean {
   if (recordRevision(recordKey) === undefined || !hasKeyPrefix(record, KUBERNETES_PREFIX)) return false;
   const key = latin1(new StoredKeyValue(record).key);
-  return MASTER_KEYS.includes(key) || MASTER_KEY_PREFIXES.some((prefix) => key.startsWith(prefix));
+  const isRootCa = key.startsWith("/registry/configmaps/") && key.endsWith("/kube-root-ca.crt");
+  return isRootCa || MASTER_KEYS.includes(key) || MASTER_KEY_PREFIXES.some((prefix) => key.startsWith(prefix));
 }
 
 export interface BackupSourceOptions {

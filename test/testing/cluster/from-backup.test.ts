@@ -29,6 +29,7 @@ async function save({ etcd }: TestCluster, file: string): Promise<void> {
 beforeAll(async () => {
   await using source = await startCluster({ kubernetes: "1.36" });
   await source.client.apply(configMap("saved"));
+  await source.client.apply(configMap("kube-root-ca.crt"));
   await source.etcd.put({}, putRequest({ key: SAVED_MASTER_KEY, value: utf8("{}") }));
   savedCa = await readCa(source);
   await save(source, from);
