@@ -1216,6 +1216,9 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
+  "testing/driver": {
+    may: ["testing/cluster", "cluster/limits", "cluster/settings", "faults/table", "lib/base", "lib/host/node", "lib/host/text"],
+  },
   // Plays faults against a program.
   "testing/chaos": {
     may: [
@@ -1277,6 +1280,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   cli: {
     may: [
+      "testing/driver",
       "store/raft/story",
       "kube/meta/release",
       "kube/secrets",

@@ -6,7 +6,7 @@ const CLOSED_PIPE_EXIT = 141;
 /** These commands print their progress while they change or run a cluster. They finish even if nothing reads their output any more. */
 const FINISHING_COMMANDS: ReadonlySet<string | undefined> = new Set([
   ...["up", "start", "stop", "restart", "resize", "rejoin", "down", "reset", "replay", "rotate", "finish-upgrade", "snapshot", "import"],
-  ...["init", "join", "remove", "recover", "uninstall", "token", "certs", "node", "image", "record", "run", "try"],
+  ...["init", "join", "remove", "recover", "uninstall", "token", "certs", "node", "image", "record", "run", "try", "driver"],
   ...["kill", "pause", "resume", "partition", "slow", "cut", "disk", "clock", "heal", "fault"],
 ]);
 

@@ -98,7 +98,7 @@ export function assertRunning(processes: readonly ChildProcess[], logOf?: (child
 }
 
 /** Starts a kube-apiserver on three etcd members by default, so that an acknowledged write is on two of three disks, as in Trimast. */
-export async function startPeer(binary: string, etcdBinary: string, members = 3): Promise<PeerSystem> {
+export async function startPeer(binary: string, etcdBinary: string, members = 3, etcdFlags: readonly string[] = []): Promise<PeerSystem> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-bench-api-"));
   const administrator = "administrator";
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -106,7 +106,7 @@ export async function startPeer(binary: string, etcdBinary: string, members = 3)
   writeFileSync(key, privateKey.export({ type: "pkcs1", format: "pem" }));
   writeFileSync(join(directory, "tokens.csv"), `${administrator},admin,admin,"system:masters"\n`);
   const startedMs = performance.now();
-  const etcd = await startEtcd(etcdBinary, { members });
+  const etcd = await startEtcd(etcdBinary, { members, flags: etcdFlags });
   const [port] = (await freePorts(1)) as [number];
   const flags = {
     "etcd-servers": etcd.members.map((m) => m.endpoint).join(","),

@@ -100,6 +100,7 @@ async function main(): Promise<number> {
     api: ["kube", "kube-apiserver"],
     lists: ["kube", "kube-apiserver"],
     applies: ["kube", "kube-apiserver"],
+    "test-clusters": ["envtest", "etcd and kube-apiserver as envtest starts them"],
     rollout: ["kube", "Kubernetes with kwok"],
     containers: ["kubelet", "kubelet"],
     dashboard: ["no page", "itself without a page"],

@@ -21,6 +21,7 @@ import { slowReaders } from "./slow-readers.ts";
 import { lease, watch } from "./streams.ts";
 import { startEtcd, startTrimast } from "./systems.ts";
 import type { Row } from "./table.ts";
+import { testClustersBench } from "./test-clusters.ts";
 import { latencyWorks, putWorks, rangeWorks, throughput } from "./throughput.ts";
 
 type Bench = { readonly what: string; readonly needsH2load: boolean } & (
@@ -64,6 +65,7 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
     own: async (o) => (await import("./busy-api.ts")).busyApiBench(o),
   },
   startup: { what: "from start to the first put", needsH2load: false, own: startup },
+  "test-clusters": { what: "a fresh cluster with 20 CRDs for each test", needsH2load: false, own: testClustersBench },
   scheduler: { what: "pods bound a second, on many nodes", needsH2load: false, own: schedulerBench },
   hollow: { what: "hollow nodes that join, a deployment on them", needsH2load: false, own: hollowBench },
   dashboard: {

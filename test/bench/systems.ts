@@ -46,6 +46,8 @@ export interface StartOptions {
   readonly wait?: boolean;
   /** Only for members that are started with etcd's flags. Default: 3. */
   readonly members?: number | undefined;
+  /** These are added to etcd's flags. */
+  readonly flags?: readonly string[];
   /** TLS to clients and between members, both sides of which show certificates. */
   readonly tls?: boolean;
   /** Ours alone. */
@@ -103,7 +105,7 @@ async function startWithFlags(name: System["name"], command: Command, options: S
     dataDir: join(directory, `e${i + 1}`),
     process: undefined as ChildProcess | undefined,
   }));
-  const flags = [...clusterFlag(members), ...ETCD_FLAGS, ...(options.tls ? etcdTls() : [])];
+  const flags = [...clusterFlag(members), ...ETCD_FLAGS, ...(options.flags ?? []), ...(options.tls ? etcdTls() : [])];
   const system: System = {
     name,
     members,
@@ -189,7 +191,7 @@ export function versionOf(binary: string): string {
 }
 
 /** Resident size of a process, in bytes: now, or at its peak. */
-export function residentBytes(m: Member, field: "VmRSS" | "VmHWM" = "VmRSS"): number {
+export function residentBytes(m: Pick<Member, "process">, field: "VmRSS" | "VmHWM" = "VmRSS"): number {
   const line = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${m.process?.pid}/status`, "utf8"));
   return Number(line?.[1] ?? Number.NaN) * 1024;
 }

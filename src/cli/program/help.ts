@@ -86,6 +86,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     ],
     why: ["show how each scheduler plugin rates each node for a pod", "why pod/web"],
     open: ["print the address of a Service on this machine", "open svc/web"],
+    driver: ["host clusters in memory for pytest and Go, by JSON-RPC on standard input", "driver"],
     envtest: ["print a folder for KUBEBUILDER_ASSETS, so that envtest runs on Trimast", "envtest", "envtest --dir bin/trimast"],
     "kube-apiserver": ["run an API server with kube-apiserver's own flags", "kube-apiserver --version"],
     node: ["run this machine as a node, or manage other nodes", "node --kubeconfig join.kubeconfig --runtime containers"],

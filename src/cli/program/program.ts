@@ -137,6 +137,7 @@ function addApi(program: Command, out: Out, done: Done): void {
     .action(async (flags) => done(await (await import("../verbs/apiserver.ts")).apiserver(flags, out)));
   // This entry exists only for the help. `runProgram` runs the command itself.
   program.command("kube-apiserver [flags...]").allowUnknownOption();
+  program.command("driver").action(async () => done(await (await import("../verbs/driver.ts")).driver(out)));
   program
     .command("envtest")
     .option("--dir <dir>", "where the launchers go (default: a folder in ~/.cache/trimast/envtest)")

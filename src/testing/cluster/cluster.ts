@@ -142,6 +142,7 @@ async function startComponents(
     as: (user, groups) => createClientAs(loopbackUser(user, groups)),
     etcd: withCheckedArguments(store),
     https: (credentials) => ports.https(credentials),
+    kubeconfigFile: (credentials) => ports.kubeconfigFile(credentials),
     grpc: (credentials) => ports.grpc(credentials),
     env: (credentials) => ports.env(credentials),
     ...faultMethods(world, { masters, nodes }, injector, ports),

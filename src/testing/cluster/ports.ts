@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { clientEnvironment } from "../../cluster/processes/index.ts";
 import { type ApiRequest, type ApiResponse, listen, withPasswords } from "../../control-plane/apiserver/index.ts";
 import type { Injector } from "../../faults/injector/index.ts";
@@ -106,12 +106,18 @@ export class Ports {
   /** Returns this process's environment with variables that point clients to this cluster, and none that point to another. */
   async env(credentials: Credentials = {}): Promise<NodeJS.ProcessEnv> {
     const { master, ...apiCredentials } = credentials;
-    const [{ kubeconfig }, endpoint] = await Promise.all([this.https(apiCredentials), this.grpc(credentials)]);
+    const [file, endpoint] = await Promise.all([this.kubeconfigFile(apiCredentials), this.grpc(credentials)]);
+    this.#throwIfClosed();
+    return clientEnvironment({ kubeconfig: file, endpoints: [endpoint], tempDir: dirname(file) });
+  }
+
+  async kubeconfigFile(credentials?: Credentials): Promise<string> {
+    const { kubeconfig } = await this.https(credentials);
     this.#throwIfClosed();
     this.#directory ??= mkdtempSync(join(this.#options.world.tempDir ?? tmpdir(), "trimast-testing-"));
     const file = join(this.#directory, `kubeconfig-${++this.#fileCount}`);
     writeFileSync(file, kubeconfig, { mode: OWNER_ONLY_FILE_MODE });
-    return clientEnvironment({ kubeconfig: file, endpoints: [endpoint], tempDir: this.#directory });
+    return file;
   }
 
   async close(): Promise<void> {

@@ -51,6 +51,8 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   readonly etcd: KvApi;
   /** Opens a loopback socket for kubectl and other clients. Its address stays the same when masters die. */
   https(credentials?: Credentials): Promise<{ readonly server: string; readonly kubeconfig: string }>;
+  /** Does the same as `https`, and resolves to the path of the kubeconfig. The file's folder is deleted when the cluster stops. */
+  kubeconfigFile(credentials?: Credentials): Promise<string>;
   /** Opens a loopback socket for clients of the store, and resolves to its URL. Several URLs are separated by commas. */
   grpc(credentials?: Credentials): Promise<string>;
   /** Returns the environment for a child process, with KUBECONFIG and ETCD_ENDPOINTS, and without variables that choose another cluster. */

@@ -1,0 +1,3 @@
+module trimast
+
+go 1.27.0
