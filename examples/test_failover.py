@@ -1,55 +1,36 @@
-"""A pytest fixture with three real masters, and a test that kills their leader. See README.md."""
+"""A watch must miss nothing when the master that serves it is killed. See README.md."""
 
-import base64
-import json
-import subprocess
-import time
-import urllib.request
+import os
+from contextlib import suppress
+from urllib.parse import urlsplit
 
+import etcd3
 import pytest
 
 
-class Cluster:
-    def __init__(self, data_dir):
-        self.data_dir = data_dir
-        self.endpoints = []
-
-    def run(self, *args):
-        command = ["npx", "--no", "--", "trimast", *args, "--data-dir", self.data_dir]
-        return subprocess.run(command, check=True, stdout=subprocess.PIPE, encoding="utf-8").stdout
+def connect(endpoint):
+    url = urlsplit(endpoint)
+    return etcd3.client(url.hostname, url.port, timeout=20)
 
 
-@pytest.fixture
-def cluster(tmp_path):
-    cluster = Cluster(tmp_path / "cluster")
-    try:
-        output = cluster.run("up", "--detach", "--json", "--roles", "store", "--ports", "auto", "--no-context")
-        ready = next(event for event in map(json.loads, output.splitlines()) if event["event"] == "ready")
-        cluster.endpoints = ready["clientUrls"]
-        yield cluster
-    finally:
-        cluster.run("reset", "--yes")
+def watch(endpoints, key):
+    """Stands in for your client. It yields each value of a key, and resumes at the next master if one fails."""
+    revision = 1
+    for endpoint in endpoints:
+        with suppress(etcd3.exceptions.ConnectionFailedError), connect(endpoint) as client:
+            for event in client.watch(key, start_revision=revision)[0]:
+                revision = event.mod_revision + 1
+                yield event.value
 
 
-def call(endpoints, method, **fields):
-    """Stands in for your client. It tries each master's JSON gateway in turn, with a deadline."""
-    body = json.dumps({name: base64.b64encode(value).decode() for name, value in fields.items()}).encode()
-    without_proxy = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    for endpoint in endpoints * 10:
-        try:
-            with without_proxy.open(f"{endpoint}/v3/kv/{method}", body, timeout=3) as response:
-                return json.load(response)
-        except OSError as error:
-            last_error = error
-            time.sleep(0.2)
-    raise last_error
-
-
-def test_a_key_outlives_the_leader(cluster):
-    call(cluster.endpoints, "put", key=b"tea", value=b"3")
-    cluster.run("kill", "leader")
-    # Starting at each master makes sure that the client meets the dead one.
-    for first in range(len(cluster.endpoints)):
-        endpoints = cluster.endpoints[first:] + cluster.endpoints[:first]
-        [pair] = call(endpoints, "range", key=b"tea")["kvs"]
-        assert base64.b64decode(pair["value"]) == b"3"
+@pytest.mark.trimast(masters=3, addresses="per-master")
+def test_a_watch_outlives_its_master(trimast_cluster):
+    endpoints = trimast_cluster.endpoints("watcher")
+    # This is the bug of the faulty variant: the client knows only one master.
+    values = watch(endpoints[:1] if os.environ.get("FAULTY") else endpoints, "job")
+    with connect(trimast_cluster.endpoints(master="follower")[0]) as writer:
+        writer.put("job", "1")
+        assert next(values) == b"1"
+        trimast_cluster.kill("used:watcher")
+        writer.put("job", "2")
+        assert next(values, None) == b"2", "the watch missed events"

@@ -5,6 +5,7 @@ go 1.27.0
 require (
 	github.com/stretchr/testify v1.12.1
 	go.etcd.io/etcd/client/v3 v3.7.5
+	trimast v0.0.0
 )
 
 require (
@@ -25,3 +26,5 @@ require (
 	google.golang.org/grpc v1.83.2 // indirect
 	google.golang.org/protobuf v1.36.11 // indirect
 )
+
+replace trimast => ../../bindings/go

@@ -16,8 +16,8 @@ import { runProgram } from "./program/program.ts";
 import { dataDirOf } from "./resolve.ts";
 import { hideSecrets, isNamedEtcd, isNamedEtcdctl, recoverArgumentBytes, showAsEtcd } from "./terminal/index.ts";
 
-/** These commands run a master in their own process. */
-const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "master", "serve"]);
+/** These commands run masters in their own process. */
+const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "master", "serve", "driver"]);
 /** These commands take the place of programs that are written in Go. */
 const REPLACING_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "etcdctl", "kube-apiserver"]);
 

@@ -26,7 +26,7 @@ class NodeGroup(TypedDict, total=False):
 class CloneOptions(TypedDict, total=False):
     """A clone inherits its original's data, but runs only the loops and nodes that these options name."""
 
-    loops: bool | Sequence[Literal["controllers", "scheduler"]]
+    loops: bool | Sequence[Literal["controllers", "scheduler", "registry"]]
     nodes: int
     node_groups: Sequence[NodeGroup]
     stages: StrPath

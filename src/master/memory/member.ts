@@ -9,6 +9,7 @@ import { MEMBER_LIMITS, MemberApi, type MemberConfig, StoreMember } from "../../
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.ts";
 import { createRaft } from "../../store/raft/index.ts";
 import { createAuth } from "../process/auth/index.ts";
+import { createFoundingRaft } from "./founding-raft.ts";
 import { MemoryLog } from "./memory-wal.ts";
 
 // Runs a member of the etcd-compatible store entirely in memory, for test clusters. Raft and the MVCC state machine are the real ones.
@@ -34,6 +35,8 @@ export class MemoryFiles {
   readonly store: MemoryStore;
   readonly log: MemoryLog;
   readonly disk = new SimDisk({ random: seededRandom(1) });
+  /** A member that begins with a copy of other data has a log, so it cannot tell by itself that its cluster is new. */
+  isFirstStart = true;
 
   /** The member begins with a copy of `initialData`. A shallow copy is enough, because stored values never change. */
   constructor(initialData: MemoryStore | undefined, memberNumber: number) {
@@ -77,10 +80,12 @@ export function openInMemory(
 
 /** Opens one member of a cluster. Members are numbered from 1. */
 export async function openMember(
-  { store, log, disk }: MemoryFiles,
+  files: MemoryFiles,
   { clock, random, net }: Pick<Host, "clock" | "random" | "net">,
   { memberNumber, memberCount, ...quota }: QuotaSettings & { readonly memberNumber: number; readonly memberCount: number },
 ): Promise<MemoryMember> {
+  const { store, log, disk, isFirstStart } = files;
+  files.isFirstStart = false;
   const self = buildMemberEntry(memberNumber);
   const { members } = describeMemoryCluster(memberCount);
   const member = await StoreMember.open({
@@ -107,7 +112,7 @@ export async function openMember(
     discardBackend: async () => {},
     openWal: async () => log.open(),
     createWal: async (head) => log.create(head),
-    createRaft,
+    createRaft: isFirstStart && memberNumber === 1 ? createFoundingRaft : createRaft,
     beginLoad,
     auth: createAuth(DEFAULT_STORE),
     mvccRange: { from: MVCC_FROM, to: MVCC_TO },
