@@ -7,6 +7,9 @@ from urllib.parse import urlsplit
 import etcd3
 import pytest
 
+# The watching thread of etcd3 always ends with an exception when its client is closed.
+pytestmark = pytest.mark.filterwarnings("ignore::pytest.PytestUnhandledThreadExceptionWarning")
+
 
 def connect(endpoint):
     url = urlsplit(endpoint)

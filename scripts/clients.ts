@@ -1,6 +1,7 @@
 // Real kubectl and helm, oldest and newest, for the tests: they come within AWS's Lambda layers. Into .clients/VERSION. Kubernetes' control
-// plane, CoreDNS and jq come from conda-forge, if micromamba is installed. What cannot be had is named; `.ci/install` decides what follows.
-import { execFileSync } from "node:child_process";
+// plane, CoreDNS and jq come from conda-forge, if micromamba is installed, and the Python binding's tools from PyPI.
+// What cannot be had is named; `.ci/install` decides what follows.
+import { type ExecFileSyncOptions, execFileSync } from "node:child_process";
 import { chmodSync, existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 
@@ -45,6 +46,21 @@ for (const [version, download] of Object.entries(DOWNLOADS)) {
     install(version, download);
   } catch (error) {
     console.error(`without kubectl ${version}: ${(error as Error).message}`);
+  }
+}
+
+const PYTHON = join(ROOT, "python");
+/** These check and test bindings/python. */
+const PYTHON_TOOLS = ["ruff", "mypy", "pytest"];
+if (!PYTHON_TOOLS.every((tool) => existsSync(join(PYTHON, "bin", tool)))) {
+  try {
+    const options = { timeout: DOWNLOAD_MS_MAX, stdio: ["ignore", "ignore", "inherit"] } satisfies ExecFileSyncOptions;
+    execFileSync("python3", ["-c", "import sys; sys.version_info >= (3, 15) or sys.exit('the binding needs Python 3.15')"], options);
+    execFileSync("python3", ["-m", "venv", PYTHON], options);
+    execFileSync(join(PYTHON, "bin/pip"), ["install", "--quiet", "--no-compile", ...PYTHON_TOOLS], options);
+  } catch (error) {
+    rmSync(PYTHON, { recursive: true, force: true });
+    console.error(`without ${PYTHON_TOOLS.join(", ")}: ${(error as Error).message}`);
   }
 }
 

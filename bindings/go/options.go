@@ -15,6 +15,8 @@ type Options struct {
 	PerMasterAddresses bool `json:"-"`
 	// Kubernetes is the minor release to serve, such as "1.36".
 	Kubernetes string `json:"kubernetes,omitzero"`
+	// From is a backup of `trimast snapshot save`, whose data the cluster starts with.
+	From string `json:"from,omitzero"`
 	// Apply lists manifests and folders of them. Their CRDs are served when the cluster has started.
 	Apply []string `json:"apply,omitzero"`
 	// Loops lists the control loops to run: "controllers" and "scheduler".

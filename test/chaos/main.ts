@@ -2,6 +2,7 @@ import "../kit/home.ts";
 import "../kit/verifying.ts";
 
 import { parseArgs } from "node:util";
+import { type Language, runNewProject } from "../bindings/projects/run.ts";
 import { runTools } from "../journey/tools/run.ts";
 import { RUN_SEED } from "../kit/seeds.ts";
 import { runApplications } from "../libraries/applications/run.ts";
@@ -339,6 +340,9 @@ async function image(): Promise<void> {
 async function examples(): Promise<void> {
   process.stdout.write(`${(await playExamples(Number(values.repeats ?? 1))).join("\n")}\n`);
 }
+async function bindings(language: Language): Promise<void> {
+  await runNewProject(language, (line) => process.stdout.write(`${language}: ${line}\n`));
+}
 /** Joins runs that ask one question. `--only` picks among them, and the first that fails ends the run. */
 const inSequence = (parts: Readonly<Record<string, () => Promise<void>>>) => async (): Promise<void> => {
   const names = values.only?.split(",") ?? Object.keys(parts);
@@ -382,7 +386,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   commands,
   stacks,
   image,
-  examples,
+  examples: inSequence({ failover: examples, python: () => bindings("python"), go: () => bindings("go") }),
 };
 try {
   const [name = "store"] = positionals;

@@ -215,7 +215,10 @@ const NO_TASK = "It is a reference, and has no task.";
 export const NOT_RUN: Readonly<Record<string, string>> = {
   "compatibility.md": NO_TASK,
   "kubernetes/operators.md": "Its example needs Knative's manifests and images from the internet.",
+  "libraries/driver.md": NO_TASK,
+  "libraries/go.md": "Its example needs modules from the internet. The long run `chaos -- examples` follows it.",
   "libraries/overview.md": NO_TASK,
+  "libraries/python.md": "Its example needs packages from the internet. The long run `chaos -- examples` follows it.",
   "operations/overview.md": "It begins with a table that leads to the page of each task.",
   "performance.md": NO_TASK,
   "security/outbound.md": NO_TASK,

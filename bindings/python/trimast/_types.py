@@ -39,6 +39,7 @@ class ClusterOptions(CloneOptions, total=False):
     masters: Literal[1, 3, 5]
     addresses: Literal["per-master"]
     kubernetes: str
+    from_backup: StrPath
     time: Literal["virtual"]
     seed: int
     starts_at: datetime

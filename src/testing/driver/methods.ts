@@ -74,6 +74,7 @@ const CLUSTER_OPTIONS = {
   kubernetes: name,
   stages: stagesFile,
   apply: listOf(name),
+  from: name,
 } satisfies FieldsOf<ClusterOptions>;
 
 const START_OPTIONS = {

@@ -41,7 +41,14 @@ export const CHECKS = {
   "a CommonJS bundle": bundle("--format=cjs", "bundle.cjs"),
   "a module bundle": bundle(`--format=esm ${BANNER}`, "bundle.mjs"),
   "plain gRPC": { command: `${WITH_STORE} node put.mjs`, output: /stored at revision 2/ },
-  pytest: { command: "pytest -p no:cacheprovider node_modules/trimast/examples/test_failover.py", output: /1 passed/ },
+  pytest: {
+    command: [
+      "python3 -m venv .venv",
+      ".venv/bin/pip install ./node_modules/trimast/bindings/python -r node_modules/trimast/examples/requirements.txt",
+      ".venv/bin/pytest -p no:cacheprovider --rootdir . node_modules/trimast/examples/test_failover.py",
+    ].join(" && "),
+    output: /1 passed/,
+  },
   Bun: { command: "bun test --timeout 120000 ./failover.test.mjs", output: /1 pass/ },
   Deno: { command: "deno test --allow-all --no-check failover.test.mjs", output: /1 passed/ },
 } as const satisfies Record<string, Check>;

@@ -1,4 +1,4 @@
-// Installs the packed archive with each package manager, and runs the guide's programs with each tool. The managers, pytest, Bun and Deno
+// Installs the packed archive with each package manager, and runs the guide's programs with each tool. The managers, Python, Bun and Deno
 // must be on the PATH.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
