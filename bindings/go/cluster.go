@@ -35,6 +35,7 @@ func startOwned(t testing.TB, method string, arguments params) *Cluster {
 		t.Fatalf("trimast: %v", err)
 	}
 	t.Cleanup(func() {
+		t.Helper()
 		if t.Failed() && !cluster.isStopped.Load() {
 			t.Log(cluster.recordFailure())
 		}

@@ -2,8 +2,8 @@ package trimast
 
 import (
 	"cmp"
-	"crypto/rand"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -41,7 +41,7 @@ func (c *Cluster) record(file string) (string, error) {
 // recordFailure returns a line for the test's log. It does not use t.TempDir, which is deleted when the test ends.
 func (c *Cluster) recordFailure() string {
 	name := unsafeInFileName.ReplaceAllString(c.t.Name(), "_")
-	name = fmt.Sprintf("%.*s-%.8s.recording.gz", fileNameLengthMax, name, rand.Text())
+	name = fmt.Sprintf("%.*s-%08x.recording.gz", fileNameLengthMax, name, rand.Uint32())
 	path, err := c.record(filepath.Join(cmp.Or(os.Getenv("TRIMAST_RECORDINGS"), os.TempDir()), name))
 	if err != nil {
 		return fmt.Sprintf("what the cluster did could not be recorded in %s: %v", path, err)

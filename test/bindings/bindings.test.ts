@@ -1,7 +1,7 @@
 // Needs Unix: it sends signals, and uses the layout of a virtual environment there.
 import { execFile, execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { tmpdir, userInfo } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { DRIVER_PROGRAM, spawnDriver } from "../kit/driver.ts";
@@ -22,10 +22,13 @@ const withGo = needing(missingUnless(Number(/go1\.(\d+)/.exec(goVersion)?.[1]) >
 
 const ENV = {
   ...process.env,
+  // Without the machine's cache, Go would compile its standard library in each run.
+  HOME: userInfo().homedir,
   TRIMAST_BIN: DRIVER_PROGRAM,
   TRIMAST_RECORDINGS: folder,
   PYTHONPATH: join(ROOT, "bindings/python"),
   PYTHONDONTWRITEBYTECODE: "1",
+  PYTEST_DISABLE_PLUGIN_AUTOLOAD: "1",
 };
 
 function run(cwd: string, program: string, ...args: readonly string[]): Promise<{ readonly passed: boolean; readonly output: string }> {

@@ -1,17 +1,14 @@
-// These are the tests of bindings/go, with the standard library as the client. bindings.test.ts runs them.
+// These are the tests of bindings/go. bindings.test.ts runs them.
 package bindings
 
 import (
-	"crypto/tls"
-	"crypto/x509"
-	"encoding/base64"
+	"bytes"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -36,27 +33,14 @@ func configMap(name string) string {
 	return fmt.Sprintf(`{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": %q}}`, name)
 }
 
-// call returns the status code and the body, or 0 and the error if there is no response.
-func call(kubeconfig []byte, method, path, body string) (int, string) {
-	field := func(name string) string {
-		return string(regexp.MustCompile(name + `"?: "?([^\s",]+)`).FindSubmatch(kubeconfig)[1])
-	}
-	pem := func(name string) []byte {
-		decoded, _ := base64.StdEncoding.DecodeString(field(name))
-		return decoded
-	}
-	identity, _ := tls.X509KeyPair(pem("client-certificate-data"), pem("client-key-data"))
-	config := &tls.Config{RootCAs: x509.NewCertPool(), Certificates: []tls.Certificate{identity}}
-	config.RootCAs.AppendCertsFromPEM(pem("certificate-authority-data"))
-	request, _ := http.NewRequest(method, field("server")+path, strings.NewReader(body))
-	request.Header.Set("content-type", "application/json")
-	response, err := (&http.Client{Transport: &http.Transport{TLSClientConfig: config}}).Do(request)
-	if err != nil {
-		return 0, err.Error()
-	}
-	defer response.Body.Close()
-	text, _ := io.ReadAll(response.Body)
-	return response.StatusCode, string(text)
+// call returns the status code and the body. It uses Node.js, because compiling net/http takes longer than all these tests.
+func call(kubeconfig []byte, method, path, body string) (code int, text string) {
+	command := exec.Command("node", "call.mjs", method, path, body)
+	command.Stdin, command.Stderr = bytes.NewReader(kubeconfig), os.Stderr
+	output, _ := command.Output()
+	status, text, _ := strings.Cut(string(output), " ")
+	code, _ = strconv.Atoi(status)
+	return code, text
 }
 
 func expect[T comparable](t *testing.T, actual, expected T) {

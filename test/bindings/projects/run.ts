@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { tmpdir, userInfo } from "node:os";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { widgetDefinition } from "../../kit/driver.ts";
@@ -71,6 +71,8 @@ class Project {
     this.temporary = create("tmp");
     this.#env = {
       ...process.env,
+      // The settings and caches of pip and Go are the machine's.
+      HOME: userInfo().homedir,
       PATH: `${this.folder}/.venv/bin:${process.env["PATH"]}`,
       GOTMPDIR: create("go-tmp"),
       PYTEST_DEBUG_TEMPROOT: create("pytest-tmp"),
