@@ -62,6 +62,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
       "fault --user system:anonymous --store write-timeout jobs/ --times 1",
     ],
     clients: ["show the clients with their watches, lag, faults and API misuse", "clients"],
+    driver: ["host clusters in memory for pytest and Go, by JSON-RPC on standard input", "driver"],
   },
   Inspection: {
     status: ["show the masters, the leader and how many failures the cluster can tolerate", "status -o wide"],
@@ -86,7 +87,6 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     ],
     why: ["show how each scheduler plugin rates each node for a pod", "why pod/web"],
     open: ["print the address of a Service on this machine", "open svc/web"],
-    driver: ["host clusters in memory for pytest and Go, by JSON-RPC on standard input", "driver"],
     envtest: ["print a folder for KUBEBUILDER_ASSETS, so that envtest runs on Trimast", "envtest", "envtest --dir bin/trimast"],
     "kube-apiserver": ["run an API server with kube-apiserver's own flags", "kube-apiserver --version"],
     node: ["run this machine as a node, or manage other nodes", "node --kubeconfig join.kubeconfig --runtime containers"],
