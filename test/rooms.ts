@@ -1046,6 +1046,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // One node: its process, its traffic and names. Runs on machines without a master too.
   "node/process": {
     may: [
+      "cluster/members",
       "lib/host/trust",
       "lib/host/lookup",
       "node/containers/held",
@@ -1925,6 +1926,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/processes",
       "kube/api",
       "kube/client",
+      "kube/meta",
       "lib/base",
       "lib/host/node",
       "master/loops",

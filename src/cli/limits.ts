@@ -28,5 +28,9 @@ export const TRY_PROGRESS_MS = 15_000;
 export const KV_RESYNC_RETRY_MS = 500;
 /** `trimast raft --follow` queries the masters this often. */
 export const RAFT_POLL_MS = 500;
+/** It prints a line again once its count has stopped rising for this long. */
+export const STORY_SETTLE_MS = 1_000;
+/** While a count keeps rising, it prints the line again this often. */
+export const STORY_REPEAT_MS = 10_000;
 /** `trimast raft` prints this many lines of the story, which are about four elections. */
 export const STORY_LINES_MAX = 20;

@@ -169,3 +169,10 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("clients in a brow
     expect(complaints).toEqual([]);
   });
 });
+
+test("/trimast/raft tells who won the present term", async () => {
+  const { leader, term } = await whole();
+  expect((await dashboard.ask("/trimast/raft", { headers: owner })).json["lines"]).toContainEqual(
+    expect.objectContaining({ kind: "won", text: expect.stringContaining(`${leader} won term ${term} with`) }),
+  );
+});

@@ -2,7 +2,7 @@ import { pause } from "../../cluster/members/index.ts";
 import { openRaftReports } from "../../operations/observe/index.ts";
 import { type RaftReport, type StoryLine, tabulateLogEnds, tellStory } from "../../store/raft/story/index.ts";
 import { EXIT, type ExitCode } from "../errors.ts";
-import { RAFT_POLL_MS, STORY_LINES_MAX } from "../limits.ts";
+import { RAFT_POLL_MS, STORY_LINES_MAX, STORY_REPEAT_MS, STORY_SETTLE_MS } from "../limits.ts";
 import type { Out } from "../out.ts";
 import { dataDirOf } from "../resolve.ts";
 import { listenForInterrupt } from "../signals.ts";
@@ -26,19 +26,38 @@ export async function raft(flags: RaftFlags, out: Out): Promise<ExitCode> {
     return EXIT.done;
   }
   // JSON has a line for each event, and another whenever its count has risen.
-  const listLines = ({ events }: RaftReport): ReadonlyMap<string, string> =>
+  const listLines = ({ events, members }: RaftReport): ReadonlyMap<string, string> =>
     new Map(
       isJson
         ? events.map((event) => JSON.stringify(event)).map((line) => [line, line])
-        : tellStory(events).map((line) => [line.id, formatLine(out.style, line)]),
+        : tellStory(events, members).map((line) => [line.id, formatLine(out.style, line)]),
     );
-  let printed = isJson ? new Map<string, string>() : listLines(first);
-  for (let report = first; !interrupted.aborted; report = await pause(RAFT_POLL_MS).then(readReport)) {
-    const lines = listLines(report);
-    for (const [id, line] of lines) if (!printed.has(id)) out.print(line);
-    printed = lines;
-  }
+  const selectNews = createNewsFilter(isJson ? new Map() : listLines(first), performance.now());
+  for (let report = first; !interrupted.aborted; report = await pause(RAFT_POLL_MS).then(readReport))
+    for (const line of selectNews(listLines(report), performance.now())) out.print(line);
   return EXIT.interrupted;
+}
+
+/** Returns a function that selects the lines to print: a new one at once, and one whose count or details have changed after a while. */
+export function createNewsFilter(
+  shown: ReadonlyMap<string, string>,
+  startMs: number,
+): (lines: ReadonlyMap<string, string>, nowMs: number) => readonly string[] {
+  let known = new Map([...shown].map(([id, line]) => [id, { line, changedMs: startMs, printed: line, printedMs: startMs }]));
+  return (lines, nowMs) => {
+    const news: string[] = [];
+    const previous = known;
+    known = new Map();
+    for (const [id, line] of lines) {
+      const old = previous.get(id);
+      const changedMs = old?.line === line ? old.changedMs : nowMs;
+      const isDue = nowMs - changedMs >= STORY_SETTLE_MS || nowMs - (old?.printedMs ?? nowMs) >= STORY_REPEAT_MS;
+      const isNews = old === undefined || (old.printed !== line && isDue);
+      if (isNews) news.push(line);
+      known.set(id, isNews ? { line, changedMs, printed: line, printedMs: nowMs } : { ...old, line, changedMs });
+    }
+    return news;
+  };
 }
 
 function formatLine(style: Style, { atMs, kind, text }: StoryLine): string {
@@ -47,7 +66,7 @@ function formatLine(style: Style, { atMs, kind, text }: StoryLine): string {
 }
 
 export function formatRaftReport(style: Style, { members, events }: RaftReport): string {
-  const story = tellStory(events);
+  const story = tellStory(events, members);
   const omitted = story.length - STORY_LINES_MAX;
   const gaps = members.flatMap((member) => {
     if (member.role !== "unknown") return [];

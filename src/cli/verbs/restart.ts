@@ -1,5 +1,6 @@
 import { type RestartEvent, restartCluster } from "../../operations/restart/index.ts";
 import { EXIT, type ExitCode } from "../errors.ts";
+import { restartHollowNodes } from "../nodes/hollow-faults.ts";
 import type { Out } from "../out.ts";
 import { quorumLines } from "../printers.ts";
 import { dataDirOf } from "../resolve.ts";
@@ -13,6 +14,8 @@ import type { LifecycleFlags } from "./lifecycle.ts";
  */
 export async function restart(names: readonly string[], { rolling = false, ...flags }: LifecycleFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
+  const ofNodes = await restartHollowNodes(dataDir, names, rolling, out);
+  if (ofNodes !== undefined) return ofNodes;
   await restartCluster({ dataDir, names, rolling, report: (event) => printEvent(event, dataDir, out) });
   return EXIT.done;
 }

@@ -261,6 +261,8 @@ export interface NodesRequest {
   readonly names: readonly string[];
   readonly forMs?: number | undefined;
   readonly isDryRun: boolean;
+  /** The user has named a zone, so nodes that have no need of the action are skipped. */
+  readonly isZone: boolean;
 }
 
 /** GET /nodes lists these. */

@@ -14,6 +14,8 @@ export interface HollowNode {
   readonly name: string;
   readonly zone: string;
   readonly processName: string;
+  /** The user has named its zone, and not the node itself. */
+  readonly isOfNamedZone?: boolean;
 }
 
 export function listHollowNodes(file: Pick<ClusterFile, "spec" | "addedNodes" | "removedNodes">): readonly HollowNode[] {
@@ -41,7 +43,7 @@ export function findHollowNodes(file: Parameters<typeof listHollowNodes>[0], typ
       all.length === 0 ? "it has none on this machine" : `it has ${all[0]?.name} to ${all.at(-1)?.name}, in ${zones.join(", ")}`;
     throw new FaultRefused(`${name} names no hollow node of this cluster: ${there}`, "trimast kubectl get nodes", true);
   });
-  return [...new Set(nodes)];
+  return [...new Set(nodes)].map((node) => ({ ...node, isOfNamedZone: !names.includes(node.name) }));
 }
 
 /** Returns the nodes that have a fault, and the processes that run but did not respond. */
@@ -81,9 +83,10 @@ export async function actOnHollowNodes(
   const down = nodes.find(({ processName }) => !running.has(processName));
   if (down !== undefined) throw new FaultRefused(`the process that simulates ${down.name} is down`, "trimast start --all");
   const groups = [...Map.groupBy(nodes, ({ processName }) => processName)];
+  const isZone = nodes.some(({ isOfNamedZone }) => isOfNamedZone);
   const sendToAll = (isDryRun: boolean) =>
     Promise.all(
-      groups.map(([name, some]) => sendToProcess(dataDir, name, { action, names: some.map((node) => node.name), forMs, isDryRun })),
+      groups.map(([name, some]) => sendToProcess(dataDir, name, { action, names: some.map((node) => node.name), forMs, isDryRun, isZone })),
     );
   if (groups.length > 1) await sendToAll(true);
   return (await sendToAll(false)).flat();

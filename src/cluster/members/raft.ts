@@ -7,6 +7,7 @@ import {
   type QuorumEvent,
   type RaftReport,
   type ReportedMember,
+  resolveNames,
   tellStory,
 } from "../../store/raft/story/index.ts";
 import { controlGet } from "../control/index.ts";
@@ -27,6 +28,7 @@ export class RaftObserver {
   readonly #options: RaftObserverOptions;
   readonly #tails = new Map<string, () => readonly LogLine[]>();
   readonly #events = new Map<string, readonly QuorumEvent[]>();
+  readonly #names = new Map<string, string>();
 
   constructor(dataDir: string, options: RaftObserverOptions = {}) {
     this.#dataDir = dataDir;
@@ -34,21 +36,30 @@ export class RaftObserver {
   }
 
   async read({ members }: Pick<ClusterView, "members">): Promise<RaftReport> {
-    const reported = await Promise.all(members.map((member) => this.#readMember(member)));
+    const responses = await Promise.all(members.map((member) => this.#query(member)));
+    // Followers that responded after the leader may have entries that it had not appended yet, so it is queried once more.
+    const lastIndex = Math.max(0, ...responses.map((response) => response?.log.lastIndex ?? 0));
+    for (const [i, member] of members.entries()) {
+      const response = responses[i];
+      if (response?.role === "leader" && response.log.lastIndex < lastIndex) responses[i] = await this.#query(member);
+    }
+    for (const [id, name] of responses.flatMap((response) => Object.entries(response?.names ?? {}))) this.#names.set(id, name);
+    const reported = members.map((member, i) => this.#recordMember(member, responses[i]));
     const events = [...this.#events.values()].flat().sort((a, b) => a.atMs - b.atMs);
     const current = reported.filter((_, i) => members[i]?.state !== "removed");
-    return { members: current, events, story: tellStory(events).map(({ text }) => text) };
+    return { members: current, events, story: tellStory(events, current).map(({ text }) => text) };
   }
 
-  async #readMember(member: MemberView): Promise<ReportedMember> {
-    const { name, state } = member;
-    const response = await this.#query(member);
+  #recordMember({ name, state }: MemberView, response: MemberReport | undefined): ReportedMember {
     const { eventsMax = EVENTS_MAX } = this.#options;
-    const events = mergeEvents([...(this.#events.get(name) ?? []), ...this.#readLog(name), ...(response?.events ?? [])]);
+    const events = mergeEvents(
+      [...(this.#events.get(name) ?? []), ...this.#readLog(name), ...(response?.events ?? [])].map((event) =>
+        resolveNames(event, this.#names),
+      ),
+    );
     this.#events.set(name, events.toSorted((a, b) => a.atMs - b.atMs).slice(-eventsMax));
     if (response === undefined) return { name, role: "unknown", why: state === "down" || state === "paused" ? state : "unknown" };
-    const { events: _, ...report } = response;
-    return report;
+    return { name, role: response.role, term: response.term, log: response.log };
   }
 
   async #query({ name, state, process, clientUrl }: MemberView): Promise<MemberReport | undefined> {

@@ -11,6 +11,7 @@ export { connectedMajority, type Links, mastersDown } from "./links.ts";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.ts";
 export {
   addNodeGroup,
+  findRegroupedNode,
   forgetNodeGroups,
   listNodeNumbers,
   type NodesArguments,

@@ -31,12 +31,29 @@ export const nodesPlan = (group: NodeGroup): ProcessPlan => ({
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes" | "removedNodes">;
 
-/** Returns the groups of the specification, which get the lowest free numbers, and then those that were added since. */
-function listAllGroups({ spec, addedNodes = [] }: Cluster): readonly NodeGroup[] {
-  const groups: NodeGroup[] = [];
+/** Returns the ranges of `nodes`, and then those of each entry of `nodeGroups`. They get the lowest free numbers in that order. */
+function numberGroups({ spec, addedNodes = [] }: Cluster): readonly (readonly NodeGroup[])[] {
+  const groups: NodeGroup[][] = [];
   for (const { count, ...settings } of [{ count: spec.nodes ?? 0 }, ...(spec.nodeGroups ?? [])])
-    groups.push(...lowestFree(count, [...groups, ...addedNodes]).map((range) => ({ ...range, ...settings, stages: [] })));
-  return [...groups, ...addedNodes];
+    groups.push(lowestFree(count, [...groups.flat(), ...addedNodes]).map((range) => ({ ...range, ...settings, stages: [] })));
+  return groups;
+}
+
+const listAllGroups = (cluster: Cluster): readonly NodeGroup[] => [...numberGroups(cluster).flat(), ...(cluster.addedNodes ?? [])];
+
+/** Describes the first node that a change of the specification would move to another group, although pods are bound to its name. */
+export function findRegroupedNode(before: Cluster, after: Cluster): string | undefined {
+  const listOwners = (cluster: Cluster): ReadonlyMap<number, string> =>
+    new Map(
+      numberGroups(cluster).flatMap((ranges, i) =>
+        ranges.flatMap(listNodeNumbers).map((number) => [number, i === 0 ? "nodes" : `nodeGroups[${i - 1}]`] as const),
+      ),
+    );
+  const owners = listOwners(before);
+  const moved = listOwners(after)
+    .entries()
+    .find(([number, owner]) => (owners.get(number) ?? owner) !== owner);
+  return moved && `node-${moved[0]} belongs to ${owners.get(moved[0])}, and would become a node of ${moved[1]}`;
 }
 
 /** Returns the groups that still have a node. */

@@ -42,7 +42,7 @@ export function createRaftStory(dataDir: string): () => Promise<RaftStoryFrame> 
   return async () => {
     const { events, members } = await observer.read(await observeCluster(dataDir));
     const unknown = members.flatMap((member) => (member.role === "unknown" && member.why === "unknown" ? member.name : []));
-    return { lines: tellStory(events).slice(-STORY_LINES_MAX), unknown };
+    return { lines: tellStory(events, members).slice(-STORY_LINES_MAX), unknown };
   };
 }
 

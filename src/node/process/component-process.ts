@@ -18,11 +18,12 @@ import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.ts";
 import type { OwnNodeArguments } from "./own-node.ts";
 
 /** Resolves or calls `ready` when the component works; it goes on until its process is ended. */
-type Start = (args: never, ready: () => void, addRoutes: (routes: ControlRoutes) => void) => Promise<void>;
+type Start = (args: never, ready: () => void, addRoutes: (routes: ControlRoutes) => void, dataDir: string) => Promise<void>;
 
 /** How the components of `COMPONENTS` start that have processes of their own. Each process loads one of them. */
 const STARTS: Readonly<Record<ChildProcessComponent, Start>> = {
-  "hollow nodes": async (args: NodesArguments, ready, addRoutes) => (await import("./index.ts")).runNodes(args, ready, addRoutes),
+  "hollow nodes": async (args: NodesArguments, ready, addRoutes, dataDir) =>
+    (await import("./index.ts")).runNodes(args, ready, addRoutes, dataDir),
   "container node": startNode,
 };
 const OWN_NODE_FOLDER = "node";
@@ -52,10 +53,11 @@ async function run(file: string): Promise<void> {
   if (args.isSupervised && heldNetwork() === undefined) exitUnlessRecorded();
   const routes: ControlRoutes = { "GET /ping": () => ({ pid: process.pid }) };
   if (args.socket !== undefined) await serveControl(args.socket, routes);
+  const dataDir = dirname(dirname(file));
   // Use SIGTERM, as `down` does, so that a node shuts its pods down before it exits.
-  watchForDirectoryRemoval(dirname(dirname(file)), () => process.kill(process.pid, "SIGTERM"));
+  watchForDirectoryRemoval(dataDir, () => process.kill(process.pid, "SIGTERM"));
   const ready = (): void => tell({ kind: "ready" });
-  await STARTS[args.component](args as never, ready, (more) => Object.assign(routes, more));
+  await STARTS[args.component](args as never, ready, (more) => Object.assign(routes, more), dataDir);
   ready();
 }
 

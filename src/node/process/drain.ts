@@ -44,14 +44,31 @@ export function setCordon(client: RestClient, name: string, isCordoned: boolean)
   });
 }
 
+/** Returns why the pods of a node that cannot end them would not all come back elsewhere, or undefined if they would. */
+export const findDrainObstacle = (access: HttpsOptions, name: string): Promise<string | undefined> =>
+  withClient(access, "trimast", async (client) => {
+    // A deleted pod stays until its node returns, so it must not keep that node from being removed.
+    const guests = await listGuests(client, name);
+    return describeBarePod(guests.filter(({ metadata }) => metadata.deletionTimestamp === undefined));
+  });
+
+async function listGuests(client: RestClient, node: string): Promise<readonly Pod[]> {
+  const { items } = await client.resource<Pod>(RESOURCES.pods).listAll({ fieldSelector: `spec.nodeName=${node}` });
+  return items.filter((pod) => pod.metadata.annotations?.[MIRROR] === undefined && ownerOf(pod) !== "DaemonSet");
+}
+
+function describeBarePod(pods: readonly Pod[]): string | undefined {
+  const bare = pods.find((pod) => ownerOf(pod) === undefined);
+  return bare && `no controller would make the pod ${bare.metadata.name} again elsewhere`;
+}
+
 async function moveAll(client: RestClient, node: string): Promise<string | undefined> {
   let reason = "its pods take long to end";
   for (const deadline = performance.now() + DRAIN_MS_MAX; performance.now() < deadline;) {
-    const { items } = await client.resource<Pod>(RESOURCES.pods).listAll({ fieldSelector: `spec.nodeName=${node}` });
-    const guests = items.filter((pod) => pod.metadata.annotations?.[MIRROR] === undefined && ownerOf(pod) !== "DaemonSet");
+    const guests = await listGuests(client, node);
     if (guests.length === 0) return undefined;
-    const alone = guests.find((pod) => ownerOf(pod) === undefined);
-    if (alone !== undefined) return `no controller would make the pod ${alone.metadata.name} again elsewhere`;
+    const obstacle = describeBarePod(guests);
+    if (obstacle !== undefined) return obstacle;
     const held = await Promise.all(guests.map((pod) => evict(client, pod)));
     reason = held.find((why) => why !== undefined) ?? reason;
     await sleep(AGAIN_MS);

@@ -1,5 +1,5 @@
 import type { ControlRoutes, NamesRequest, NodesRequest } from "../../cluster/control/index.ts";
-import type { NodeGroup } from "../../cluster/directory/index.ts";
+import { type NodeGroup, readClusterFile } from "../../cluster/directory/index.ts";
 import { listNodeNumbers, type NodesArguments } from "../../cluster/processes/index.ts";
 import { VERSION } from "../../cluster/settings/index.ts";
 import { componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.ts";
@@ -51,6 +51,7 @@ export async function runNodes(
   args: NodesArguments,
   ready: () => void = () => {},
   addRoutes: (routes: ControlRoutes) => void = () => {},
+  dataDir?: string,
 ): Promise<void> {
   const at = endpointOf(args);
   const clock = createNodeClock();
@@ -113,12 +114,20 @@ export async function runNodes(
   surroundings = await surroundHollow({ client, clock, random: createNodeRandom(), log }, (name) => nodes.has(name));
   metrics = await serveUsage(
     args.kubeconfig,
-    { ...at, pods: () => nodes.bound().filter(({ spec }) => nodes.faultOf(spec.nodeName ?? "") === undefined) },
+    { ...at, pods: () => nodes.bound(), listFailedNodes: () => listFailedNodes(dataDir) },
     masters.servers,
   );
   if (access.ca !== undefined) onCaChanged(access.ca);
 }
 const STOP_MS_MAX = 2_000;
+
+/** One process serves the usage of all hollow nodes, but each process knows only the faults of its own. */
+async function listFailedNodes(dataDir: string | undefined): Promise<readonly string[]> {
+  const file = dataDir === undefined ? undefined : readClusterFile(dataDir);
+  if (dataDir === undefined || file === undefined) return [];
+  const { observeFailedNodes } = await import("../../cluster/members/index.ts");
+  return (await observeFailedNodes(dataDir, file)).failed.map(({ name }) => name);
+}
 
 const createFaultRoutes = (nodes: HollowNodes): ControlRoutes => ({
   "GET /nodes": () => nodes.listFailed(),
@@ -155,7 +164,7 @@ async function serveEndpoint(
 }
 
 export { retryUntilReachable } from "./api-wait.ts";
-export { drainNode, findStrandedClaims } from "./drain.ts";
+export { drainNode, findDrainObstacle, findStrandedClaims } from "./drain.ts";
 export { deleteFormerNodes } from "./former-nodes.ts";
 export { isSavedCertificateRefused, loadNodeCredentials, renewIfDue, switchApiServer } from "./identity/credentials.ts";
 export { enrollNode } from "./identity/enroll.ts";

@@ -10,6 +10,7 @@ export interface UsageEndpoint {
   /** For masters. */
   readonly name: string;
   readonly pods?: () => readonly Pod[];
+  readonly listFailedNodes?: () => Promise<readonly string[]>;
 }
 
 /** Serves metrics.k8s.io for all nodes, including those of other processes. None without the cluster's authority, which authenticates its clients. */

@@ -11,11 +11,12 @@ import { retryStoreRequest } from "../../cluster/membership/index.ts";
 import { containerNodes, endProcesses, recordRemovedNode } from "../../cluster/processes/index.ts";
 import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.ts";
 import { deleteByName, type HttpsOptions } from "../../kube/client/index.ts";
+import { isHollowNode } from "../../kube/meta/index.ts";
 import { nearest } from "../../lib/base/index.ts";
 import { createNodeClock } from "../../lib/host/node/index.ts";
 import { releaseLeases } from "../../master/loops/index.ts";
 import { forgetOldMaster, hostOf, isNameBound, releaseNodeName } from "../../master/machine/index.ts";
-import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.ts";
+import { drainNode, findDrainObstacle, findStrandedClaims, withClient } from "../../node/process/index.ts";
 import { Catalog } from "../../node/registry/catalog/index.ts";
 import { OperationError, type Report, type Warning } from "../base/index.ts";
 import { isNodeReady, waitForVoters } from "../machine/index.ts";
@@ -62,7 +63,7 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
   const { dataDir, name } = options;
   const view = await observeWholeCluster(dataDir);
   checkClusterAllowsRemoval(dataDir, view, name);
-  if (isHollowNode(view.file, name)) return removeHollowNode(options, view, report);
+  if (isListedHollowNode(view.file, name)) return removeHollowNode(options, view, report);
   const master = view.members.find((m) => m.state !== "removed" && hasNameOrAddress(m, name));
   if (master !== undefined) throwIfQuorumWouldBeLost(view, master);
 
@@ -83,7 +84,11 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
 
   const volumes = await withClient(admin, "trimast", (client) => client.resource<PersistentVolume>(RESOURCES.persistentVolumes).listAll());
   checkStrandedClaims(options, findStrandedClaims(name, nodeObjects, volumes.items), report);
+  // No process of this directory simulates this node any more, or one on another machine does.
+  const isHollow = master === undefined && !hasKeyBinding && nodeObjects.some((node) => node.metadata.name === name && isHollowNode(node));
+  if (isHollow && !(await isNodeReady(admin, name))) await checkPodsCanMove({ ...options, admin }, report);
   await runRemoval({ ...options, view, master, admin, hasNode, hasKeyBinding }, report);
+  if (isHollow) return "hollowNode";
 
   if (readMachineFile(dataDir)?.name === name) return "thisMachine";
   if (master !== undefined) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
@@ -92,7 +97,7 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
 
 const numberOf = (name: string): number => Number(/^node-([1-9]\d*)$/.exec(name)?.[1]);
 /** A node that is recorded as removed counts too, so that an interrupted removal can be repeated. */
-const isHollowNode = (file: ClusterFile, name: string): boolean =>
+const isListedHollowNode = (file: ClusterFile, name: string): boolean =>
   listHollowNodes(file).some((node) => node.name === name) || file.removedNodes?.includes(numberOf(name)) === true;
 
 /** Drains the node if it can still end its pods, ends its simulation, and deletes its Node. */
@@ -102,8 +107,8 @@ async function removeHollowNode(options: RemoveOptions, view: ClusterView, repor
   const number = numberOf(name);
   const process = listLiveProcesses(view.file).find(({ first = 0, count = 0 }) => number >= first && number < first + count);
   const { failed } = await observeFailedNodes(dataDir, view.file);
-  const isSimulated = process !== undefined && !view.file.removedNodes?.includes(number);
-  if (isSimulated && !failed.some((node) => node.name === name)) await drain({ ...options, admin }, report);
+  const canEndPods = process !== undefined && !failed.some((node) => node.name === name);
+  if (!view.file.removedNodes?.includes(number)) await (canEndPods ? drain : checkPodsCanMove)({ ...options, admin }, report);
   recordRemovedNode(dataDir, number);
   if (process !== undefined) {
     const hasOthers = listHollowNodes(requireClusterFile(dataDir)).some(({ processName }) => processName === process.name);
@@ -190,9 +195,21 @@ function unknownMachineError(name: string, knownNames: readonly string[]): Opera
   );
 }
 
-async function drain({ admin, name, force }: Pick<RemovalContext, "admin" | "name" | "force">, report: Report<RemoveEvent>): Promise<void> {
-  const drainFailure = await drainNode(admin, name);
-  if (drainFailure === undefined) return report({ kind: "drained", name });
+type DrainContext = Pick<RemovalContext, "admin" | "name" | "force">;
+
+async function drain(context: DrainContext, report: Report<RemoveEvent>): Promise<void> {
+  const drainFailure = await drainNode(context.admin, context.name);
+  if (drainFailure === undefined) report({ kind: "drained", name: context.name });
+  else refuseUnlessForced(context, drainFailure, report);
+}
+
+/** A hollow node that has failed cannot be drained, but its removal would delete a pod without a controller all the same. */
+async function checkPodsCanMove(context: DrainContext, report: Report<RemoveEvent>): Promise<void> {
+  const obstacle = await findDrainObstacle(context.admin, context.name);
+  if (obstacle !== undefined) refuseUnlessForced(context, obstacle, report);
+}
+
+function refuseUnlessForced({ name, force }: DrainContext, drainFailure: string, report: Report<Warning>): void {
   if (!force)
     throw new OperationError("machineNeeded", `${name} cannot be drained: ${drainFailure}`, {
       fix: "delete or move that pod, or add --force",

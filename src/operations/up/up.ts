@@ -12,7 +12,8 @@ import {
   withCommandLock,
 } from "../../cluster/directory/index.ts";
 import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
-import { forgetNodeGroups, killDetachedSupervisor } from "../../cluster/processes/index.ts";
+import { findRegroupedNode, forgetNodeGroups, killDetachedSupervisor } from "../../cluster/processes/index.ts";
+import { OperationError } from "../base/index.ts";
 import { settleInterruptedRestore } from "../lifecycle/index.ts";
 import {
   prepareUndo,
@@ -50,6 +51,7 @@ async function startStoppedCluster(before: ClusterFile | undefined, options: UpO
   throwIfDiskFull(dataDir);
   const planned = await planUp(dataDir, before, settings);
   if (before === undefined) throwIfUnrelatedFiles(dataDir, planned.spec);
+  else throwIfNodesRegrouped(before, planned);
   throwIfDataLost(
     dataDir,
     planned.spec,
@@ -68,6 +70,15 @@ async function startStoppedCluster(before: ClusterFile | undefined, options: UpO
     // What such a start wrote would keep the right configuration out.
     if (error instanceof MasterFailed && error.failure.refusal === undefined && error.failure.code === "wrongDirectory") undo?.();
     throw error;
+  });
+}
+
+function throwIfNodesRegrouped(before: ClusterFile, { spec, origins }: UpPlan): void {
+  // `--nodes` drops the nodes that were added, which frees their numbers.
+  const change = findRegroupedNode(before, { spec, addedNodes: origins.nodes === "flag" ? [] : (before.addedNodes ?? []) });
+  if (change === undefined) return;
+  throw new OperationError("wrongSettings", `these settings would renumber the hollow nodes under their pods: ${change}`, {
+    fix: "keep the counts before the last group as they were; then add nodes with trimast node add, or remove one with trimast remove",
   });
 }
 

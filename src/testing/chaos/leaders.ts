@@ -28,6 +28,6 @@ function listLeaderships(events: readonly QuorumEvent[]): readonly Leadership[] 
 
 /** Reads what Raft has decided during the run from the masters' logs, for the report's timeline. */
 export async function readRaftTimeline(dataDir: string, masters: ClusterMasters): Promise<RaftTimeline> {
-  const { events } = await new RaftObserver(dataDir, { eventsMax: EVENTS_PER_MASTER_MAX }).read(await masters.observe());
-  return { leaders: listLeaderships(events), story: tellStory(events) };
+  const { events, members } = await new RaftObserver(dataDir, { eventsMax: EVENTS_PER_MASTER_MAX }).read(await masters.observe());
+  return { leaders: listLeaderships(events), story: tellStory(events, members) };
 }

@@ -107,11 +107,11 @@ export class Masters {
   reportRaft(): RaftReport {
     const members = this.#slots.map((slot): ReportedMember => {
       if (slot.instance === undefined || slot.instance.isPaused) return { name: slot.name, role: "unknown", why: stateOf(slot) };
-      const { events: _, ...report } = slot.instance.store.member.history.report();
-      return report;
+      const { name, role, term, log } = slot.instance.store.member.history.report();
+      return { name, role, term, log };
     });
     const events = this.#slots.flatMap(listEvents).sort((a, b) => a.atMs - b.atMs);
-    return { members, events, story: tellStory(events).map(({ text }) => text) };
+    return { members, events, story: tellStory(events, members).map(({ text }) => text) };
   }
 
   /** Returns undefined while that master is down. */

@@ -104,7 +104,7 @@ export async function startNodes(
       throw new Error(
         `${victim} names no node: there are node-1 to node-${specs.length}, and ${[...new Set(specs.map(toZone))].join(", ")}`,
       );
-    nodes.act(names, action, { forMs });
+    nodes.act(names, action, { forMs, isZone: specs.some((spec) => toZone(spec) === victim) });
   };
   return { port: endpoint.port, act, stop: disposers.dispose };
 }

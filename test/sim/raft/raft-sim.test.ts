@@ -18,11 +18,12 @@ function play(seed: number, hasLosses = false): RunResult {
 
 describe("raft in seeded worlds", () => {
   test(`seeds ${FIRST_SEED} to ${FIRST_SEED + SEEDS - 1} keep the paper's promises, and get work done`, () => {
-    const total = { acknowledged: 0, reads: 0, leaders: 0, snapshots: 0, changes: 0, discards: 0 };
+    const total = { acknowledged: 0, reads: 0, leaders: 0, snapshots: 0, changes: 0, discards: 0, refusals: 0, lostTerms: 0 };
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       const result = play(seed);
       for (const key of Object.keys(total) as (keyof typeof total)[]) total[key] += result[key];
     }
+    if (process.env["RAFT_SIM_SEEDS"] !== undefined) process.stdout.write(`${JSON.stringify(total)}\n`);
     if (SEEDS < 50) return;
     // A world in which nothing happens proves nothing.
     expect(total.acknowledged).toBeGreaterThan(100 * SEEDS);
@@ -30,6 +31,8 @@ describe("raft in seeded worlds", () => {
     expect(total.leaders).toBeGreaterThan(3 * SEEDS);
     expect(total.snapshots).toBeGreaterThan(SEEDS / 2);
     expect(total.discards).toBeGreaterThan(SEEDS);
+    expect(total.refusals).toBeGreaterThan(SEEDS);
+    expect(total.lostTerms).toBeGreaterThan(0);
     expect(total.changes).toBeGreaterThan(SEEDS);
   });
 

@@ -22,6 +22,8 @@ export interface RunResult {
   readonly snapshots: number;
   readonly changes: number;
   readonly discards: number;
+  readonly refusals: number;
+  readonly lostTerms: number;
 }
 
 /** One world from one seed, to its end; throws a Violation (or the core's own Bug) with the seed in it. */
@@ -38,6 +40,7 @@ export function runRaftSeed(seed: number, options: { readonly bug?: Bug } & Pick
       snapshots: world.snapshots,
       changes: world.changes,
       discards: world.story.discards,
+      ...world.story.counts,
     };
   } catch (error) {
     if (error instanceof Error) error.message = `seed ${seed}: ${error.message}`;

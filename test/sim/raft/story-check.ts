@@ -1,7 +1,7 @@
 import type { Index, MemberId } from "../../../src/lib/base/index.ts";
 import { parseLogFields } from "../../../src/lib/host/index.ts";
 import { createNodeLog } from "../../../src/lib/host/node/index.ts";
-import type { Effects, Raft, RaftEvent } from "../../../src/store/raft/index.ts";
+import type { Decision, Effects, Raft, RaftEvent } from "../../../src/store/raft/index.ts";
 import {
   describeEvent,
   EventHistory,
@@ -35,7 +35,12 @@ export class StoryCheck {
   readonly #ballots = new Map<string, Map<MemberId, boolean>>();
   readonly #winners = new Map<number, MemberId>();
   readonly #discards: string[] = [];
+  readonly #members = new Set<MemberId>();
+  /** Holds "voter candidate term" for each request for a vote that was delivered. */
+  readonly #requests = new Set<string>();
   #steps = 0;
+  /** These count what was compared. */
+  readonly counts = { refusals: 0, lostTerms: 0 };
 
   get discards(): number {
     return this.#discards.length;
@@ -46,7 +51,11 @@ export class StoryCheck {
     const { commit, lastIndex } = raft.status();
     const mayDiscard = events.some((event) => event.kind === "receive" && ["append", "snapshot"].includes(event.message.kind));
     const before = range(commit + 1, mayDiscard ? lastIndex : 0).map((index) => ({ index, term: raft.termAt(index as Index) }));
+    const lastTerm = raft.termAt(lastIndex) ?? 0;
     const effects = raft.stepAll(events);
+    this.#members.add(id);
+    const requests = events.flatMap((event) => (event.kind === "receive" && event.message.kind === "vote" ? event.message : []));
+    for (const { from, term, preVote } of requests) if (!preVote) this.#requests.add(`${id} ${from} ${term}`);
     const atMs = ++this.#steps;
     for (const event of events) {
       if (event.kind !== "receive" || event.message.kind !== "voteAnswer" || event.message.preVote) continue;
@@ -61,6 +70,23 @@ export class StoryCheck {
     const decisions = effects.decisions ?? [];
     const gone = before.filter(({ index, term }) => raft.termAt(index as Index) !== term).map(({ index }) => index);
     if (decisions.length + gone.length === 0) return effects;
+    // If the log has changed in this step, it is not visible from outside which log a request has met.
+    const isLogSame = raft.status().lastIndex === lastIndex && (raft.termAt(lastIndex) ?? 0) === lastTerm;
+    for (const refusal of decisions.filter((decision) => decision.kind === "voteRefused")) {
+      const logs = requests.filter(
+        ({ from, term, preVote }) => from === refusal.candidate && term === refusal.term && preVote === refusal.preVote,
+      );
+      const holds: Record<typeof refusal.reason, boolean | undefined> = {
+        olderLog: isLogSame ? logs.some((log) => log.lastTerm < lastTerm) : undefined,
+        shorterLog: isLogSame ? logs.some((log) => log.lastTerm === lastTerm && log.lastIndex < lastIndex) : undefined,
+        alreadyVoted:
+          refusal.other !== refusal.candidate && (refusal.other === id || this.#requests.has(`${id} ${refusal.other} ${refusal.term}`)),
+        hasLeader: this.#winners.values().some((winner) => winner === refusal.other),
+        staleTerm: raft.status().term > refusal.term,
+        justStarted: undefined,
+      };
+      this.#checkRefusal(id, refusal, logs.length > 0 && holds[refusal.reason]);
+    }
     const discarded = decisions.filter((decision) => decision.kind === "discarded");
     const told = [...new Set(discarded.flatMap((one) => range(one.firstIndex, Math.min(one.lastIndex, lastIndex))))].sort((a, b) => a - b);
     // Entries below a snapshot are compacted, whether or not they were committed in the same step.
@@ -75,6 +101,22 @@ export class StoryCheck {
     return effects;
   }
 
+  #checkRefusal(id: MemberId, { candidate, term, reason }: Extract<Decision, { kind: "voteRefused" }>, holds: boolean | undefined): void {
+    if (holds === false) throw new Violation(`${nameOf(id)} refused ${nameOf(candidate)} in term ${term} as ${reason}, which is not true`);
+    if (holds) this.counts.refusals++;
+  }
+
+  /** No term that had a winner may be told as lost, also if the events of the first winner, or of all but one member, are missing. */
+  #checkLostTerms(events: readonly QuorumEvent[], members: readonly { readonly name: string }[]): void {
+    const [first] = [...this.#winners.values()].map(nameOf);
+    for (const isKept of [(name: string) => name !== first, (name: string) => name === first])
+      for (const { term, text } of tellStory(
+        events.filter(({ member }) => isKept(member)),
+        members,
+      ))
+        if (text.startsWith("nobody won") && this.#winners.has(term)) throw new Violation(`the story says wrongly: ${text}`);
+  }
+
   restarted(id: MemberId): void {
     this.#histories.delete(id);
   }
@@ -82,7 +124,12 @@ export class StoryCheck {
   checkEnd(): void {
     const events = mergeEvents(this.#lines.map((line) => parseEventFields(parseLogFields(line.trimEnd())) as QuorumEvent));
     const elections = listElections(events);
-    const story = tellStory(events);
+    const members = [...this.#members].map((id) => ({ name: nameOf(id) }));
+    const story = tellStory(events, members);
+    this.#checkLostTerms(events, members);
+    this.counts.lostTerms = story.filter(({ text }) => text.startsWith("nobody won")).length;
+    const campaigns = story.filter(({ id, kind }) => kind === "campaign" && !id.startsWith("lost"));
+    expectSame("as many campaigns", campaigns.length, events.filter(({ kind }) => kind === "campaign").length);
     const seenWinners = [...this.#winners].sort(([a], [b]) => a - b).map(([term, id]) => [term, nameOf(id)]);
     expectSame(
       "the winners",

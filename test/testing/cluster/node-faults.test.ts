@@ -112,6 +112,8 @@ test("one fault hits a zone, a timed one ends by itself, and impossible ones cha
   await cluster.heal();
   await cluster.advance("70s");
   expect(await silent()).toEqual(["node-4"]);
+  await cluster.kill("zone=zone-a");
+  await expect(cluster.kill("node-1")).rejects.toThrow("node-1 is killed already");
 });
 
 test("nodes have the size, labels, taints and zone of their group, and the scheduler honours them", async () => {
@@ -220,7 +222,7 @@ test("cluster.raft() tells why a master won, also when the former leader is down
   const first = await cluster.kill("leader");
   const { members, story } = cluster.raft();
   expect(members).toContainEqual({ name: first, role: "unknown", why: "down" });
-  expect(story[1]).toMatch(new RegExp(`^${first} won term 2 with the votes of`));
+  expect(story.find((line) => line.includes(" won "))).toMatch(new RegExp(`^${first} won term 2 with the votes of`));
   expect(story).toContain(`${cluster.leader()} saw the connection to its leader ${first} close`);
   expect(story.at(-1)).toMatch(new RegExp(`^${cluster.leader()} won term 3 with the votes of m. and m.`));
 

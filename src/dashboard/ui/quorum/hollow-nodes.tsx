@@ -19,7 +19,7 @@ const STATES: Readonly<Record<HollowNodeFrame["state"], { readonly text: string;
   stop: { text: "stopped", offers: [START] },
   pause: { text: "paused", offers: [["resume", "Resume"]] },
   cut: { text: "cut off", offers: [HEAL] },
-  mixed: { text: "partly failed", offers: [] },
+  mixed: { text: "partly failed", offers: [["kill", "Kill"], START, HEAL] },
   unknown: { text: "unknown", offers: [] },
 };
 

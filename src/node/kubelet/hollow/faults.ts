@@ -37,6 +37,14 @@ function isChange(name: string, current: NodeVerb | undefined, action: HollowNod
       return current === undefined || refuse();
   }
 }
+/** A zone takes an action although some of its nodes have no need of it, such as one that is killed already. */
+export function isMoot(current: NodeVerb | undefined, action: HollowNodeAction): boolean {
+  if (action === "kill") return isDown(current);
+  if (action === "start") return !isDown(current);
+  if (action === "resume") return current !== "pause";
+  return action === "pause" && current === "pause";
+}
+
 const toParticiple = (action: HollowNodeAction): string =>
   isNodeVerb(action) ? VERBS[action].participle : { start: "started", resume: "resumed", heal: "healed" }[action];
 

@@ -16,7 +16,7 @@ import type { Random } from "../../../lib/base/index.ts";
 import type { Clock, Log } from "../../../lib/host/index.ts";
 import { refusePod } from "../allocation/index.ts";
 import { PodAddresses } from "./addresses.ts";
-import { type NodeFault, NodeFaultRefused, NodeFaults } from "./faults.ts";
+import { isMoot, type NodeFault, NodeFaultRefused, NodeFaults } from "./faults.ts";
 import {
   FIRST_LEASE_MS,
   LEASE_RENEW_MS,
@@ -170,11 +170,12 @@ export class HollowNodes {
   act(
     names: readonly string[],
     action: HollowNodeAction,
-    { forMs, isDryRun }: { forMs?: number | undefined; isDryRun?: boolean } = {},
+    { forMs, isDryRun, isZone }: { forMs?: number | undefined; isDryRun?: boolean; isZone?: boolean } = {},
   ): readonly string[] {
     const unknown = names.find((name) => !this.has(name));
     if (unknown !== undefined) throw new NodeFaultRefused(`${unknown} is not simulated by this process`);
-    return isDryRun ? this.#faults.plan(names, action) : this.#faults.apply(names, action, forMs);
+    const targets = isZone ? names.filter((name) => !isMoot(this.#faults.get(name), action)) : names;
+    return isDryRun ? this.#faults.plan(targets, action) : this.#faults.apply(targets, action, forMs);
   }
   faultOf(name: string): NodeVerb | undefined {
     return this.#faults.get(name);

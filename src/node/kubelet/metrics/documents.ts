@@ -1,4 +1,4 @@
-import type { Pod } from "../../../kube/api/index.ts";
+import type { Node, Pod } from "../../../kube/api/index.ts";
 import type { ApiObject } from "../../../kube/client/index.ts";
 import { type LabelSelector, matchesLabels, parseLabelSelector } from "../../../kube/meta/index.ts";
 import type { Question } from "../access/types.ts";
@@ -109,8 +109,12 @@ const listOf = (kind: string, { apiVersion }: Query, items: readonly unknown[]):
 interface Timed {
   readonly time: string;
 }
+/** Nothing can be measured on a node that has stopped reporting. */
+const listReporting = (facts: MetricsFacts): readonly ApiObject[] =>
+  facts.nodes().filter((node) => !(node as Node).status?.conditions?.some(({ type, status }) => type === "Ready" && status === "Unknown"));
+
 function usages(facts: MetricsFacts): readonly (PodUsage & Timed)[] {
-  const names = new Set(facts.nodes().map((n) => n.metadata.name));
+  const names = new Set(listReporting(facts).map((n) => n.metadata.name));
   const declared = usageOf(facts.pods().filter((pod) => names.has(pod.spec.nodeName ?? "")));
   return [
     ...declared.map((usage) => ({ ...usage, time: facts.now() })),
@@ -119,7 +123,7 @@ function usages(facts: MetricsFacts): readonly (PodUsage & Timed)[] {
 }
 function nodeUsages(facts: MetricsFacts): readonly (Pick<MeasuredNode, "node" | "usage"> & Timed)[] {
   const all = usages(facts);
-  const hollow = facts.nodes().map((node) => ({ node, usage: nodeUsage(node.metadata.name, all), time: facts.now() }));
+  const hollow = listReporting(facts).map((node) => ({ node, usage: nodeUsage(node.metadata.name, all), time: facts.now() }));
   return [...hollow, ...facts.measured];
 }
 function pods(namespace: string | undefined, name: string | undefined, chosen: Query, facts: MetricsFacts): Document {

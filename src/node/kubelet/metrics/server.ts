@@ -18,6 +18,8 @@ export interface MetricsOptions {
   readonly log: Log;
   /** Pods of all nodes, where the caller watches them anyway. */
   readonly pods?: () => readonly Pod[];
+  /** Returns the hollow nodes that have a fault, whose usage is unknown. */
+  readonly listFailedNodes?: () => Promise<readonly string[]>;
   /** PEMs: its own, good for `METRICS_SERVER_NAME`, and the authority of users' certificates. */
   readonly tls: { readonly key: string; readonly cert: string; readonly ca: string };
   readonly host: string;
@@ -43,7 +45,9 @@ export async function serveMetrics(options: MetricsOptions): Promise<MetricsServ
     informers.start();
     await informers.synced();
     const real = nodes.lister.list().filter((node) => !isHollow(node));
-    return buildMetricsResponse(url, { ...facts, measured: await kubelets.read(real) });
+    const failed = new Set(await options.listFailedNodes?.());
+    const reporting = facts.nodes().filter(({ metadata }) => !failed.has(metadata.name));
+    return buildMetricsResponse(url, { ...facts, nodes: () => reporting, measured: await kubelets.read(real) });
   };
   let { ca } = options.tls;
   const useAuthorities = (): void => listener.setTls({ ...options.tls, ca: [ca, ...trust.authorities] });

@@ -1,6 +1,14 @@
 import { hexId, index, type MemberId } from "../../../lib/base/index.ts";
 import type { Decision, Raft } from "../../raft/index.ts";
-import { describeEvent, EventHistory, type LogEnd, type MemberReport, nameDecision, toEventFields } from "../../raft/story/index.ts";
+import {
+  describeEvent,
+  EventHistory,
+  type LogEnd,
+  type MemberReport,
+  nameDecision,
+  resolveNames,
+  toEventFields,
+} from "../../raft/story/index.ts";
 import type { MemberDeps } from "./options.ts";
 import type { StatePort } from "./ports.ts";
 
@@ -44,7 +52,11 @@ export class RaftHistory {
   report(): MemberReport {
     const { raft, parts, isLearner } = this.#member;
     const { role, term } = raft.status();
-    return { name: parts.config.name, role: isLearner ? "learner" : role, term, log: this.#describeLogEnd(), events: this.#history.events };
+    this.rememberNames();
+    const names = new Map([...this.#names].map(([id, name]) => [hexId(id), name]));
+    const events = this.#history.events.map((event) => resolveNames(event, names));
+    const log = this.#describeLogEnd();
+    return { name: parts.config.name, role: isLearner ? "learner" : role, term, log, events, names: Object.fromEntries(names) };
   }
 
   #describeLogEnd(): LogEnd {

@@ -35,15 +35,30 @@ const FIELD_TYPES: Readonly<Record<Exclude<FieldOf<QuorumEvent>, "kind">, FieldT
 };
 const FIELDS = Object.entries(FIELD_TYPES);
 
-/** Replaces the IDs of members by their names. */
-export function nameDecision(decision: Decision, nameOf: (id: MemberId) => string): Decision<string> {
+const MEMBER_FIELDS = FIELDS.filter(([, type]) => type === "member" || type === "members");
+
+function mapMembers<Member>(decision: Decision<Member>, nameOf: (member: Member) => string): Decision<string> {
   const named: Record<string, unknown> = { ...decision };
-  for (const [field, type] of FIELDS) {
+  for (const [field, type] of MEMBER_FIELDS) {
     const value = named[field];
-    if (type === "member" && value !== undefined) named[field] = nameOf(value as MemberId);
-    if (type === "members" && value !== undefined) named[field] = (value as readonly MemberId[]).map(nameOf).sort();
+    if (value !== undefined) named[field] = type === "member" ? nameOf(value as Member) : (value as readonly Member[]).map(nameOf).sort();
   }
   return named as Decision<string>;
+}
+
+/** Replaces the IDs of members by their names. */
+export const nameDecision = (decision: Decision, nameOf: (id: MemberId) => string): Decision<string> => mapMembers(decision, nameOf);
+
+/** A member has no name until it first starts, so earlier events have its ID. `names` maps hexadecimal IDs to names. */
+export const resolveNames = (event: QuorumEvent, names: ReadonlyMap<string, string>): QuorumEvent => ({
+  ...event,
+  ...mapMembers<string>(event, (member) => names.get(member) ?? member),
+});
+
+/** Returns the member that reports the event, and all that the event names. */
+export function listMentioned(event: QuorumEvent): readonly string[] {
+  const fields = event as Readonly<Record<string, unknown>>;
+  return [event.member, ...MEMBER_FIELDS.flatMap(([field]) => (fields[field] ?? []) as string | readonly string[])];
 }
 
 /** Returns the fields of a log line, from which `parseEventFields` restores the event. */

@@ -4,6 +4,8 @@ import { keyOf, type QuorumEvent } from "./events.ts";
 export const EVENTS_MAX = 500;
 /** After this time without a repetition, the same decision counts as a new event. */
 const REPETITION_GAP_MS_MAX = 60_000;
+/** A member that keeps its leader sees no end of another's outage. But a follower needs an election timeout to begin the next one. */
+const REFUSAL_GAP_MS_MAX = 1_000;
 /** The number of different decisions whose repetitions are counted at one time. */
 const FOLDED_MAX = 64;
 
@@ -25,7 +27,8 @@ export class EventHistory {
   add(event: QuorumEvent): readonly QuorumEvent[] {
     const key = keyOf(event);
     const existing = this.#folded.get(key);
-    if (existing !== undefined && event.atMs - (existing.event.lastMs ?? existing.event.atMs) <= REPETITION_GAP_MS_MAX) {
+    const gapMsMax = event.kind === "voteRefused" && event.reason === "hasLeader" ? REFUSAL_GAP_MS_MAX : REPETITION_GAP_MS_MAX;
+    if (existing !== undefined && event.atMs - (existing.event.lastMs ?? existing.event.atMs) <= gapMsMax) {
       const count = (existing.event.count ?? 1) + 1;
       existing.event = { ...existing.event, count, lastMs: event.atMs };
       if (count < 10 * existing.reportedCount) return [];

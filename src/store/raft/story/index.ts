@@ -1,4 +1,4 @@
-export { mergeEvents, nameDecision, parseEventFields, type QuorumEvent, toEventFields } from "./events.ts";
+export { mergeEvents, nameDecision, parseEventFields, type QuorumEvent, resolveNames, toEventFields } from "./events.ts";
 export { EVENTS_MAX, EventHistory } from "./history.ts";
 export { type LogEnd, type MemberReport, type RaftReport, type ReportedMember, tabulateLogEnds } from "./log-ends.ts";
 export { describeEvent } from "./sentences.ts";

@@ -17,10 +17,13 @@ export interface MemberReport {
   readonly term: number;
   readonly log: LogEnd;
   readonly events: readonly QuorumEvent[];
+  /** This maps the hexadecimal IDs of present and former members to their names. */
+  readonly names?: Readonly<Record<string, string>>;
 }
 
 /** A member that could not be queried has the role "unknown", and `why` says what is known about it, such as "down". */
-export type ReportedMember = Omit<MemberReport, "events"> | { readonly name: string; readonly role: "unknown"; readonly why: string };
+export type ReportedMember =
+  Omit<MemberReport, "events" | "names"> | { readonly name: string; readonly role: "unknown"; readonly why: string };
 
 export interface RaftReport {
   readonly members: readonly ReportedMember[];

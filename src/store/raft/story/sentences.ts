@@ -38,6 +38,18 @@ export function describeRefusal({ candidate, reason, other, member }: EventOf<"v
   }[reason];
 }
 
+/** Completes the sentence "VOTER refused CANDIDATE because ...". */
+export function describeRefusalReason({ candidate, reason, other, member }: EventOf<"voteRefused">): string {
+  return {
+    olderLog: `${candidate}'s log ended in an older term`,
+    shorterLog: `${candidate}'s log was shorter`,
+    alreadyVoted: `it had voted for ${other === member ? "itself" : other}`,
+    hasLeader: `${other} was still leading`,
+    staleTerm: `${candidate} was behind by at least a term`,
+    justStarted: "a lease from before its own restart might still hold",
+  }[reason];
+}
+
 function describeDiscarded({ firstIndex, lastIndex, lastTerm, bySnapshot }: EventOf<"discarded">): string {
   const count = lastIndex - firstIndex + 1;
   const [entries, place] =
@@ -49,7 +61,9 @@ function describeDiscarded({ firstIndex, lastIndex, lastTerm, bySnapshot }: Even
 }
 
 function describeCampaign({ preVote, isTransfer, term, lastIndex, lastTerm }: EventOf<"campaign">): string {
-  const request = preVote ? `asked whether the others would elect it for term ${term}` : `asked for votes in term ${term}`;
+  const request = preVote
+    ? `asked whether the others would elect it for term ${term} (a pre-vote)`
+    : `became a candidate in term ${term} and asked for votes`;
   return `${request}${isTransfer ? ", as the leader had told it to" : ""}; its log ends with entry ${lastIndex} of term ${lastTerm}`;
 }
 
