@@ -111,6 +111,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "store/etcd/guard": {
     may: ["lib/base", "lib/host", "lib/wire", "store/disposal", "store/wal", "store/etcd/api", "store/etcd/decision", "store/etcd/member"],
   },
+  "store/kv": { may: ["lib/base", "lib/host", "store/etcd/api", "store/etcd/checked"], node: true },
   "store/etcd/checked": { may: ["lib/base", "store/etcd/api"], node: true },
   "store/etcd/peer": { may: ["lib/base", "lib/host", "store/raft", "lib/wire"] },
   "store/etcd/rpc": { may: ["lib/base", "lib/host", "lib/wire", "lib/wire/socket", "store/etcd/api", "store/etcd/codec"], node: true },
@@ -254,8 +255,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: [
       "lib/host/trust",
       "lib/base",
-
       "lib/host",
+      "lib/host/node",
       "lib/host/programs",
       "lib/host/text",
       "lib/wire",
@@ -874,7 +875,9 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "master/access": { may: [], pure: true },
-  "kube/client/public": { may: ["kube/client", "lib/host"] },
+  // node: the listener for health and metrics.
+  "kube/controller": { may: ["lib/base", "lib/host", "store/etcd/checked", "kube/api", "kube/client", "kube/meta"], node: true },
+  "kube/client/public": { may: ["kube/client", "kube/controller", "lib/host"] },
   "master/routes": { may: ["master/access", "control-plane/apiserver", "kube/meta"] },
   "master/faults": {
     may: [
@@ -1085,7 +1088,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // What a cluster did, in a file. node: gzip.
   "dashboard/recording": { may: ["kube/secrets", "lib/base", "store/etcd/api"], node: true },
   // node: the limit of a signal's listeners.
-  "library/kv": { may: ["lib/base", "lib/host", "store/etcd/api", "store/etcd/checked", "cluster/settings"], node: true },
   "master/memory": {
     may: [
       "lib/base",
@@ -1184,6 +1186,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "testing/cluster": {
     may: [
+      "store/kv",
       "master/backups",
       "operations/member-data",
       "store/raft/story",
@@ -1536,7 +1539,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/base",
       "lib/host",
       "lib/host/node",
-      "library/kv",
+      "store/kv",
       "master/backups",
       "master/memory",
       "master/process",

@@ -80,6 +80,7 @@ describe("status", () => {
           term: 7,
           lastTerm: 6,
           raftIndex: 20,
+          commitIndex: 20,
           appliedIndex: 20,
           clientUrl: "http://127.0.0.1:2379",
           peerUrl: "http://127.0.0.1:2380",
@@ -95,6 +96,7 @@ describe("status", () => {
           term: 7,
           lastTerm: 6,
           raftIndex: 20,
+          commitIndex: 20,
           appliedIndex: 20,
           clientUrl: "http://127.0.0.1:22379",
           peerUrl: "http://127.0.0.1:22380",
@@ -109,6 +111,7 @@ describe("status", () => {
           role: null,
           term: null,
           raftIndex: null,
+          commitIndex: null,
           appliedIndex: null,
           clientUrl: "http://127.0.0.1:32379",
           peerUrl: "http://127.0.0.1:32380",
@@ -120,30 +123,30 @@ describe("status", () => {
 
   test("all up", () => {
     expect(statusText(PLAIN, HEALTHY)).toMatchInlineSnapshot(`
-      "  MEMBER  STATE    ROLE      TERM  INDEX  APPLIED  CLIENT           PID
-        m1      running  follower  7     20     20       127.0.0.1:2379   100
-        m2      running  leader    7     20     20       127.0.0.1:22379  101
-        m3      running  follower  7     20     18       127.0.0.1:32379  102
+      "  MEMBER  STATE    ROLE      TERM  INDEX  COMMIT  APPLIED  CLIENT           PID
+        m1      running  follower  7     20     20      20       127.0.0.1:2379   100
+        m2      running  leader    7     20     20      20       127.0.0.1:22379  101
+        m3      running  follower  7     20     20      18       127.0.0.1:32379  102
 
         ✓ 3 of 3 up, m2 leads in term 7: can lose 1 more"
     `);
   });
   test("wide", () => {
     expect(statusWide(PLAIN, HEALTHY)).toMatchInlineSnapshot(`
-      "  MEMBER  STATE    ROLE      TERM  LOG TERM  INDEX  APPLIED  LAG  RSS    CPU   UP  PID  CLIENT           PEER             RELEASE
-        m1      running  follower  7     6         20     20       0    70 MB  1.0%  2m  100  127.0.0.1:2379   127.0.0.1:2380   0.9.0
-        m2      running  leader    7     6         20     20       0    70 MB  1.0%  2m  101  127.0.0.1:22379  127.0.0.1:22380  0.9.0
-        m3      running  follower  7     6         20     18       2    70 MB  1.0%  2m  102  127.0.0.1:32379  127.0.0.1:32380  0.9.0
+      "  MEMBER  STATE    ROLE      TERM  LOG TERM  INDEX  COMMIT  APPLIED  LAG  RSS    CPU   UP  PID  CLIENT           PEER             RELEASE
+        m1      running  follower  7     6         20     20      20       0    70 MB  1.0%  2m  100  127.0.0.1:2379   127.0.0.1:2380   0.9.0
+        m2      running  leader    7     6         20     20      20       0    70 MB  1.0%  2m  101  127.0.0.1:22379  127.0.0.1:22380  0.9.0
+        m3      running  follower  7     6         20     20      18       2    70 MB  1.0%  2m  102  127.0.0.1:32379  127.0.0.1:32380  0.9.0
 
         ✓ 3 of 3 up, m2 leads in term 7: can lose 1 more"
     `);
   });
   test("no quorum says what is broken and what to type", () => {
     expect(statusText(PLAIN, LOST)).toMatchInlineSnapshot(`
-      "  MEMBER  STATE    ROLE          TERM  INDEX  APPLIED  CLIENT           PID
-        m1      running  preCandidate  7     20     20       127.0.0.1:2379   100
-        m2      down     -             -     -      -        127.0.0.1:22379  -
-        m3      paused   -             -     -      -        127.0.0.1:32379  102
+      "  MEMBER  STATE    ROLE          TERM  INDEX  COMMIT  APPLIED  CLIENT           PID
+        m1      running  preCandidate  7     20     20      20       127.0.0.1:2379   100
+        m2      down     -             -     -      -       -        127.0.0.1:22379  -
+        m3      paused   -             -     -      -       -        127.0.0.1:32379  102
 
         ✗ 1 of 3 up: NO QUORUM. Writes time out; 2 are needed.
         ! m2 is down   fix: trimast start m2
@@ -157,10 +160,10 @@ describe("status", () => {
       member(2, "running", { faults: [{ peer: "m1", drop: false, delayMs: 200 }] }),
     );
     expect(statusText(PLAIN, cut)).toMatchInlineSnapshot(`
-      "  MEMBER  STATE    ROLE      TERM  INDEX  APPLIED  CLIENT           PID
-        m1      running  follower  7     20     20       127.0.0.1:2379   100
-        m2      running  leader    7     20     20       127.0.0.1:22379  101
-        m3      running  follower  7     20     20       127.0.0.1:32379  102
+      "  MEMBER  STATE    ROLE      TERM  INDEX  COMMIT  APPLIED  CLIENT           PID
+        m1      running  follower  7     20     20      20       127.0.0.1:2379   100
+        m2      running  leader    7     20     20      20       127.0.0.1:22379  101
+        m3      running  follower  7     20     20      20       127.0.0.1:32379  102
 
         ! 3 of 3 up, m2 leads in term 7: losing one more stops writes
         ! m1 and m2 are cut off from each other   fix: trimast heal

@@ -1,5 +1,6 @@
 // The package as people get it: packed, installed somewhere else, imported and started.
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import {
   closeSync,
   cpSync,
@@ -56,7 +57,24 @@ console.log(empty.length, namespace.metadata.name);
 
 const EXAMPLES = currentAndReleasedExamples(ROOT);
 /** Examples that do not end by themselves, by their title, and what runs them. */
-const DRIVERS: Readonly<Record<string, (program: string, cwd: string) => Promise<void>>> = { "service.ts": playService };
+async function playController(program: string, cwd: string): Promise<void> {
+  await using cluster = await startCluster();
+  const child = spawn(process.execPath, [program], { cwd, env: { ...process.env, ...(await cluster.env()) }, stdio: "inherit" });
+  const exited = once(child, "exit");
+  try {
+    const greeting = { apiVersion: "example.com/v1", kind: "Greeting", metadata: { name: "ada" }, spec: { name: "Ada" } };
+    await cluster.eventually(() => cluster.client.apply(greeting), "1m");
+    const path = "/api/v1/namespaces/default/configmaps/ada";
+    await cluster.eventually(async () => expect(await cluster.client.text({ method: "GET", path })).toContain("Hello, Ada!"), "1m");
+  } finally {
+    child.kill("SIGTERM");
+  }
+  expect(await exited).toEqual([0, null]);
+}
+const DRIVERS: Readonly<Record<string, (program: string, cwd: string) => Promise<void>>> = {
+  "service.ts": playService,
+  "controller.ts": playController,
+};
 
 const UP = "trimast up --detach --roles store";
 const UP_WITH_API = "trimast up --detach --no-context";
@@ -170,7 +188,7 @@ describe("the packed package", () => {
     beforeAll(async () => {
       if (!isThere) return;
       mkdirSync(examples);
-      symlinkSync(join(MODULES, "vitest"), join(app, "node_modules/vitest"));
+      for (const name of ["vitest", "zod"]) symlinkSync(join(MODULES, name), join(app, "node_modules", name));
       for (const { file, code } of EXAMPLES) writeFileSync(join(examples, `${file}.ts`), code);
       const types = ["--typeRoots", join(MODULES, "@types"), "--types", "node", "--skipLibCheck"];
       await node([TSC, "--strict", "--target", "es2022", "--module", "nodenext", ...types, ...EXAMPLES.map(({ file }) => `${file}.ts`)]);
@@ -198,6 +216,12 @@ describe("the packed package", () => {
       await node([join(MODULES, "vitest/vitest.mjs"), "run", "--testTimeout=90000", "--reporter=json", `--outputFile=${report}`, ...files]);
       const { testResults } = JSON.parse(readFileSync(report, "utf8")) as { testResults: { status: string }[] };
       expect(testResults.map((result) => result.status)).toEqual(files.map(() => "passed"));
+    });
+
+    test("the tests of the package's controller pass", async ({ skip }) => {
+      if (!isThere) skip("no registry can be reached");
+      const { stdout } = await node(["--test-reporter=tap", "../node_modules/trimast/examples/controller-tests.mjs"]);
+      expect(stdout).toContain("# pass 2");
     });
 
     test("the replicated service has at most 25 lines", () => {

@@ -70,7 +70,7 @@ export async function explainPod(options: ExplainOptions): Promise<PodExplanatio
   tracker.start();
   informers.start();
   try {
-    await Promise.race([informers.synced(), rejectOnAbort(signal)]);
+    await Promise.race([informers.syncedOrStopped(), rejectOnAbort(signal)]);
     // As if it were not there yet.
     tracker.cluster.removePod(pod.uid, facts.node);
     const { nodeName: _, ...spec } = pod.spec;

@@ -75,7 +75,7 @@ export function startScheduler(options: SchedulerStart): RunningScheduler {
       // The Lease may be lost while the informers wake, and a signal fires only once.
       const over = new Promise<void>((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
       await informers.wake();
-      await Promise.race([informers.synced(), over]);
+      await Promise.race([informers.syncedOrStopped(), over]);
       if (options.sendBookmarks !== undefined) await Promise.race([informers.catchUp(options.sendBookmarks, signal), over]);
       if (!signal.aborted) term.begin(fence, signal);
       await over;

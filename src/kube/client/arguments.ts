@@ -5,11 +5,28 @@ import { failure } from "../meta/index.ts";
 // Each function returns the error, or undefined.
 
 const WRITE_OPTIONS = ["fieldManager", "fieldValidation", "dryRun", "signal"];
+const READ_OPTIONS = ["labelSelector", "fieldSelector", "resourceVersion", "resourceVersionMatch", "timeoutSeconds", "signal"];
+/** Every constructor takes these, so that a program can pass one object to all of them. */
+const CONTEXT_OPTIONS = ["client", "clock", "random", "log"];
 const OPTION_NAMES = {
+  get: ["resourceVersion", "signal"],
+  list: [...READ_OPTIONS, "limit", "continue"],
+  watch: [...READ_OPTIONS, "bookmarks", "sendInitialEvents", "shared", "isLate"],
+  scope: ["namespace", "labelSelector", "fieldSelector"],
+  synced: ["signal", "timeout"],
+  InformerFactory: CONTEXT_OPTIONS,
+  Informer: [...CONTEXT_OPTIONS, "selection", "transform", "mayVanish"],
+  Reflector: [...CONTEXT_OPTIONS, "selection", "transform", "mayVanish", "store"],
+  WorkQueue: [...CONTEXT_OPTIONS, "minMs", "maxMs", "meter"],
+  EventRecorder: [...CONTEXT_OPTIONS, "component", "host", "isBusy"],
+  LeaseElection: [
+    ...CONTEXT_OPTIONS,
+    ...["namespace", "name", "identity", "leaseMs", "renewDeadlineMs", "retryPeriodMs", "isGone", "isAlive", "isUnfit", "lead"],
+  ],
   write: WRITE_OPTIONS,
   patch: [...WRITE_OPTIONS, "subresource", "force"],
   apply: ["namespace", "force", ...WRITE_OPTIONS],
-  delete: ["gracePeriodSeconds", "propagationPolicy", "preconditions"],
+  delete: ["gracePeriodSeconds", "propagationPolicy", "preconditions", "signal"],
   preconditions: ["uid", "resourceVersion"],
   selection: ["labelSelector", "fieldSelector", "limit"],
 };

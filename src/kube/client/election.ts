@@ -1,8 +1,8 @@
-import type { Random } from "../../lib/base/index.ts";
-import type { Clock, Log } from "../../lib/host/index.ts";
+import type { Timer } from "../../lib/host/index.ts";
 import { pause } from "../../lib/host/index.ts";
 import type { ApiObject } from "../api/index.ts";
 import { RESOURCES } from "../api/index.ts";
+import { type Context, resolveOptions, type WithDefaults } from "./context.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "./errors.ts";
 import {
   LEASE_MS,
@@ -13,6 +13,7 @@ import {
   RETRY_JITTER,
   RETRY_PERIOD_MS,
 } from "./limits.ts";
+import { RefusalLog } from "./refusals.ts";
 import type { ResourceClient } from "./resource-client.ts";
 import type { Fence, RestClient } from "./rest.ts";
 import { microTimeText } from "./times.ts";
@@ -26,11 +27,8 @@ export interface Lease extends ApiObject {
     readonly leaseTransitions?: number;
   };
 }
-export interface ElectionOptions {
+export interface ElectionOptions extends Context {
   readonly client: RestClient;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Log;
   readonly namespace: string;
   readonly name: string;
   /** This process' identity, unique among candidates. */
@@ -40,7 +38,7 @@ export interface ElectionOptions {
   readonly retryPeriodMs?: number;
   /**
    * Returns whether the process with that identity is known to be dead. Its Lease need not expire then, because the fence refuses its
-   * writes.
+   * writes. Only Trimast checks fences.
    */
   readonly isGone?: (identity: string) => boolean;
   /**
@@ -74,6 +72,7 @@ export function releasedLease(lease: Lease, wallMs: number): Lease {
  */
 export class LeaseElection {
   readonly #o: ElectionOptions;
+  readonly #refusals: RefusalLog;
   readonly #leases: ResourceClient<Lease>;
   readonly #stop = new AbortController();
   #seen: { readonly version: string; readonly atMs: number; readonly lease: Lease } | undefined;
@@ -87,13 +86,17 @@ export class LeaseElection {
   #renewalMs = 0;
   /** How many times its usual length the Lease has that we hold. */
   #stretch = 1;
+  /** When the last successful acquisition or renewal was sent. Other candidates count from a later moment. */
+  #renewedMs = 0;
+  #deadlineTimer: Timer | undefined;
 
-  constructor(options: ElectionOptions) {
-    this.#o = options;
+  constructor(options: WithDefaults<ElectionOptions>) {
+    this.#o = resolveOptions("LeaseElection", options);
+    this.#refusals = new RefusalLog(this.#o, RESOURCES.leases, ["get", "create", "update"]);
     this.#leases = options.client.resource<Lease>(RESOURCES.leases, options.namespace);
   }
   get isLeader(): boolean {
-    return this.#leading && this.#deposed?.signal.aborted !== true;
+    return this.#leading && this.#deposed?.signal.aborted !== true && this.#remainingMs() > 0;
   }
   /** The last known holder of the lease; "" if there is none. */
   get holder(): string {
@@ -108,6 +111,9 @@ export class LeaseElection {
     this.#nudge?.abort();
     await this.#running;
   }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
   /** Call it when the Lease or its holder changed, to check at once. */
   nudge(): void {
     // Do not wait for the renewal in flight, which takes seconds on an unhealthy server.
@@ -118,7 +124,7 @@ export class LeaseElection {
 
   async #run(): Promise<void> {
     const period = this.#o.retryPeriodMs ?? RETRY_PERIOD_MS;
-    while (!this.#stop.signal.aborted) {
+    while (!this.#stop.signal.aborted && !this.#o.client.closed.aborted) {
       this.#isNudged = false;
       const won = this.#o.isUnfit?.() ? undefined : await this.#try();
       if (won !== undefined && !this.#stop.signal.aborted && !this.#o.isUnfit?.()) await this.#reign(won);
@@ -148,7 +154,8 @@ export class LeaseElection {
       deposed.abort();
     });
     let renewedMs = clock.monotonicMs();
-    const isOver = (): boolean => this.#stop.signal.aborted || deposed.signal.aborted;
+    const isOver = (): boolean => this.#stop.signal.aborted || deposed.signal.aborted || this.#o.client.closed.aborted;
+    this.#watchDeadline();
     while (!isOver()) {
       await this.#sleep(this.#o.retryPeriodMs ?? RETRY_PERIOD_MS);
       if (isOver()) break;
@@ -161,12 +168,26 @@ export class LeaseElection {
       else if (this.holder !== this.#o.identity || clock.monotonicMs() - renewedMs >= this.#deadlineMs()) break;
     }
     this.#leading = false;
+    this.#deadlineTimer?.cancel();
     deposed.abort();
     await work;
     if (this.#stop.signal.aborted || hasFailed) await this.#release();
-    else log.warn("lease lost", { lease: `${namespace}/${name}`, holder: this.holder });
+    else if (!this.#o.client.closed.aborted) log.warn("lease lost", { lease: `${namespace}/${name}`, holder: this.holder });
     const yieldMs = FAILED_YIELDS_PERIODS * (this.#o.retryPeriodMs ?? RETRY_PERIOD_MS);
     if (hasFailed && !this.#stop.signal.aborted) await pause(clock, yieldMs, this.#stop.signal);
+  }
+  /** A holder that is known to run relies on its fence instead, and gives up only between two attempts to renew. */
+  #remainingMs(): number {
+    if (this.#o.isAlive !== undefined) return Number.POSITIVE_INFINITY;
+    return this.#renewedMs + this.#deadlineMs() - this.#o.clock.monotonicMs();
+  }
+  /** Ends the term at the deadline, even while a renewal hangs. */
+  #watchDeadline(): void {
+    this.#deadlineTimer?.cancel();
+    const remainingMs = this.#remainingMs();
+    if (!this.#leading || !Number.isFinite(remainingMs)) return;
+    if (remainingMs <= 0) this.#deposed?.abort();
+    else this.#deadlineTimer = this.#o.clock.after(remainingMs, () => this.#watchDeadline());
   }
   #deadlineMs(): number {
     const { renewDeadlineMs = RENEW_DEADLINE_MS, isAlive, identity } = this.#o;
@@ -190,16 +211,21 @@ export class LeaseElection {
     const stretch = this.#stretchWanted(leaseMs);
     // Whether a shorter one was written is not known until the answer comes.
     this.#stretch = Math.min(this.#stretch, stretch);
+    this.#watchDeadline();
+    const sentMs = this.#o.clock.monotonicMs();
     const over = new AbortController();
     // A single slow request must not take up the time in which the Lease can be renewed.
     const deadline = this.#o.clock.after(this.#deadlineMs(), () => over.abort());
     try {
       const held = await this.#acquireOrRenew(over.signal, Math.ceil((leaseMs * stretch) / 1_000));
-      if (held !== undefined) this.#stretch = stretch;
+      this.#refusals.succeeded();
+      if (held === undefined) return undefined;
+      this.#stretch = stretch;
+      this.#renewedMs = sentMs;
       return held;
     } catch (error) {
       const expected = isConflict(error) || isAlreadyExists(error);
-      if (!expected) this.#o.log.debug("lease not reached", { lease: this.#o.name, why: (error as Error).message });
+      if (!expected) this.#refusals.failed(error);
       return undefined;
     } finally {
       deadline.cancel();

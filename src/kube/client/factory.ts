@@ -1,17 +1,16 @@
-import { listKey, type Random } from "../../lib/base/index.ts";
-import { type Clock, type Log, pause, TimeSlicer } from "../../lib/host/index.ts";
+import { listKey } from "../../lib/base/index.ts";
+import { pause, TimeSlicer } from "../../lib/host/index.ts";
 import type { ApiObject, Resource, TypedResource } from "../api/index.ts";
-import { Informer } from "./informer.ts";
+import { checkOptions } from "./arguments.ts";
+import { type Context, resolveOptions, type WithDefaults } from "./context.ts";
+import { Informer, type SyncOptions } from "./informer.ts";
 import { CATCH_UP_CHECK_MS, CATCH_UP_MS_MAX } from "./limits.ts";
 import type { Selection } from "./resource-client.ts";
 import type { RestClient } from "./rest.ts";
 import type { Declared } from "./typed.ts";
 
-export interface InformerFactoryOptions {
+export interface InformerFactoryOptions extends Context {
   readonly client: RestClient;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Log;
 }
 export interface InformerScope extends Selection {
   readonly namespace?: string;
@@ -23,13 +22,15 @@ export class InformerFactory {
   readonly #informers = new Map<string, Informer<ApiObject>>();
   #started = false;
   #isResting = false;
-  constructor(options: InformerFactoryOptions) {
-    this.#options = options;
+  constructor(options: WithDefaults<InformerFactoryOptions>) {
+    this.#options = resolveOptions("InformerFactory", options);
   }
   /** The object type is inferred from the resource, unless a type argument or the declared result type overrides it. */
   of<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(of: R, scope?: InformerScope): Informer<Declared<R, T>>;
   of<T extends ApiObject>(of: Resource, scope?: InformerScope): Informer<T>;
   of<T extends ApiObject>(of: Resource, scope: InformerScope = {}): Informer<T> {
+    const error = checkOptions("scope", "of: scope", scope);
+    if (error !== undefined) throw error;
     const { namespace = "", ...selection } = scope;
     const key = listKey([of.group, of.version, of.resource, namespace, selection.labelSelector ?? "", selection.fieldSelector ?? ""]);
     const known = this.#informers.get(key);
@@ -67,8 +68,13 @@ export class InformerFactory {
       await turns.next();
     }
   }
-  async synced(): Promise<void> {
-    await Promise.all([...this.#informers.values()].map((i) => i.synced()));
+  /** Resolves when each informer has read its first whole state. Rejects if one stops before, the signal aborts or the timeout passes. */
+  async synced(options?: SyncOptions): Promise<void> {
+    await Promise.all([...this.#informers.values()].map((informer) => informer.synced(options)));
+  }
+  /** @internal Trimast's own components check for themselves whether they were stopped. */
+  async syncedOrStopped(): Promise<void> {
+    await Promise.all([...this.#informers.values()].map((informer) => informer.syncedOrStopped()));
   }
   /**
    * @internal Waits until the caches show every write from before this call, so that a new leader knows what the former one did.
@@ -92,5 +98,8 @@ export class InformerFactory {
   }
   async stop(): Promise<void> {
     await Promise.all([...this.#informers.values()].map((i) => i.stop()));
+  }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
   }
 }

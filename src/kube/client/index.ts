@@ -3,7 +3,15 @@ export { type Status, StatusError, type StatusReason } from "../meta/index.ts";
 export type { ApplyOptions } from "./apply.ts";
 export { Backoff } from "./backoff.ts";
 export { componentTransport } from "./component.ts";
-export { type CustomObject, defineResource, definitionOf, type ResourceDefinition } from "./define-resource.ts";
+export { pickContext } from "./context.ts";
+export {
+  type CustomObject,
+  defineResource,
+  definitionOf,
+  type ObservedStatus,
+  type ResourceDefinition,
+  type SchemaDefinition,
+} from "./define-resource.ts";
 export { type ElectionOptions, type Lease, LeaseElection, releasedLease } from "./election.ts";
 export {
   isAlreadyExists,
@@ -30,9 +38,11 @@ export { findCluster } from "./find-cluster.ts";
 export { http1Transport } from "./http1.ts";
 export { type HttpsOptions, httpsTransport } from "./https.ts";
 export { byControllerUid, byOwnerUid, Indexer, type IndexFunction } from "./indexer.ts";
-export { type Handlers, Informer, type InformerOptions, type Lister } from "./informer.ts";
+export { type Handlers, Informer, type InformerOptions, type Lister, type SyncOptions } from "./informer.ts";
+export type { StandardJsonSchema } from "./json-schema.ts";
 export { fromKubeconfig, inClusterConfig, readKubeconfig, readUsers } from "./kubeconfig.ts";
 export { KubeconfigError } from "./kubeconfig-error.ts";
+export { LEASE_MS, RENEW_DEADLINE_MS, RETRY_PERIOD_MS } from "./limits.ts";
 export { ClientMetrics, LoopMetrics, type QueueMeter } from "./loop-metrics.ts";
 export {
   type LoopbackHandle,
@@ -60,7 +70,7 @@ export {
 export { FENCE_HEADER, type Fence, type Query, RestClient, type RestClientOptions, type RestRequest } from "./rest.ts";
 export { ApiServers, serversOf } from "./servers.ts";
 export { microTimeText, msOf, timeText } from "./times.ts";
-export { NotSentError, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.ts";
+export { ClientClosed, NotSentError, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.ts";
 export type { Input, Manifest, TypedResourceClient } from "./typed.ts";
 export type { WatchEvent } from "./watch.ts";
 export { runWorkers, WorkQueue, type WorkQueueOptions } from "./work-queue.ts";

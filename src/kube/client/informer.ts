@@ -1,6 +1,8 @@
-import type { Random } from "../../lib/base/index.ts";
-import type { Clock, Log, Timer } from "../../lib/host/index.ts";
+import { type Duration, toMilliseconds } from "../../lib/base/index.ts";
+import { resolvesWithin, type Timer, unlessAborted } from "../../lib/host/index.ts";
 import type { ApiObject } from "../api/index.ts";
+import { checkOptions } from "./arguments.ts";
+import { type Context, resolveOptions, type WithDefaults } from "./context.ts";
 import { Indexer, type IndexFunction } from "./indexer.ts";
 import { deepFreeze, keyOf } from "./objects.ts";
 import { Reflector } from "./reflector.ts";
@@ -15,12 +17,17 @@ export interface Handlers<T> {
 /** What reads an informer's objects. */
 export type Lister<T extends ApiObject> = Pick<Indexer<T>, "get" | "named" | "list" | "inNamespace" | "by" | "valuesOf" | "size" | "keys">;
 
-export interface InformerOptions<T extends ApiObject> {
+export interface SyncOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** By default there is none. */
+  readonly timeout?: Duration | undefined;
+}
+
+export interface InformerOptions<T extends ApiObject> extends Context {
   readonly client: ResourceClient<T>;
   readonly selection?: Selection;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Log;
+  /** @internal The resource may be removed from the server at any time, so that is no cause for a warning. */
+  readonly mayVanish?: boolean;
   /** Makes objects smaller before they are kept. */
   readonly transform?: (object: T) => T;
 }
@@ -37,16 +44,17 @@ export class Informer<T extends ApiObject> {
   #stopped = false;
   #onSynced: (() => void)[] = [];
 
-  constructor(options: InformerOptions<T>) {
-    this.#options = options;
+  constructor(options: WithDefaults<InformerOptions<T>> & { readonly client: ResourceClient<T> }) {
+    this.#options = resolveOptions("Informer", options);
     this.of = options.client.of;
-    const { client, clock, random, log } = options;
+    const { client, clock, random, log, mayVanish } = this.#options;
     this.#reflector = new Reflector<T>({
       client,
       selection: options.selection ?? {},
       clock,
       random,
       log,
+      mayVanish,
       transform: options.transform,
       store: {
         replace: (objects) => this.#replace(objects),
@@ -86,6 +94,8 @@ export class Informer<T extends ApiObject> {
   }
   start(): void {
     this.#reflector.start();
+    // The reflector ends by itself when its client is closed.
+    void this.#reflector.ended?.then(() => this.stop());
   }
   /** Standby: the store may fall behind until `wake`. */
   rest(): void {
@@ -95,9 +105,28 @@ export class Informer<T extends ApiObject> {
   wake(): void {
     this.#reflector.wake();
   }
-  /** Resolves when the first whole state is in. */
-  synced(): Promise<void> {
-    if (this.#synced) return Promise.resolve();
+  /** Resolves when the first whole state has been read. Rejects if the informer stops before, the signal aborts or the timeout passes. */
+  async synced(options: SyncOptions = {}): Promise<void> {
+    const error = checkOptions("synced", "synced: options", options);
+    if (error !== undefined) throw error;
+    const { signal, timeout } = options;
+    const timeoutMs = timeout === undefined ? undefined : toMilliseconds(timeout, "synced: options.timeout");
+    signal?.throwIfAborted();
+    const waiting = signal === undefined ? this.syncedOrStopped() : unlessAborted(this.syncedOrStopped(), signal);
+    await (timeoutMs === undefined
+      ? waiting.catch(() => {})
+      : resolvesWithin(
+          waiting.catch(() => {}),
+          timeoutMs,
+          this.#options.clock,
+        ));
+    if (this.#synced) return;
+    const why = this.#reflector.refusal ?? (this.#stopped ? "the informer has stopped" : "the server has not sent them in time");
+    throw new Error(`${this.of.resource} have not been read: ${why}`, { cause: signal?.reason });
+  }
+  /** @internal Trimast's own components check for themselves whether they were stopped. */
+  syncedOrStopped(): Promise<void> {
+    if (this.#synced || this.#stopped) return Promise.resolve();
     return new Promise((resolve) => this.#onSynced.push(resolve));
   }
   async stop(): Promise<void> {
@@ -105,6 +134,9 @@ export class Informer<T extends ApiObject> {
     for (const timer of this.#resyncs) timer.cancel();
     await this.#reflector.stop();
     for (const resolve of this.#onSynced.splice(0)) resolve();
+  }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
   }
 
   #replace(objects: ReadonlyMap<string, T>): void {

@@ -131,3 +131,5 @@ export const CHANGE_CONFLICTS_MAX = 10;
 export const CATCH_UP_CHECK_MS = 200;
 /** It waits no longer than this, because one kind that cannot be read, such as Secrets without their key, must not stop all controllers. */
 export const CATCH_UP_MS_MAX = 30_000;
+/** A refused watch or Lease is logged once the refusal has lasted this long. */
+export const REFUSAL_QUIET_MS = 2_000;

@@ -1,13 +1,15 @@
-import type { Random } from "../../lib/base/index.ts";
-import { type Clock, type Log, pause, TimeSlicer } from "../../lib/host/index.ts";
+import { pause, TimeSlicer } from "../../lib/host/index.ts";
 import type { ApiObject } from "../api/index.ts";
 import { StatusError, type StatusReason, sharing } from "../meta/index.ts";
 import { Backlog } from "./backlog.ts";
 import { Backoff } from "./backoff.ts";
-import { isExpired } from "./errors.ts";
+import { type Context, resolveOptions, type WithDefaults } from "./context.ts";
+import { isExpired, isNotFound } from "./errors.ts";
 import { HEALTHY_WATCH_MS, RELIST_MS_MAX, RELIST_MS_MIN, WATCH_SECONDS_MIN } from "./limits.ts";
 import { keyOf } from "./objects.ts";
+import { RefusalLog } from "./refusals.ts";
 import type { ResourceClient, Selection } from "./resource-client.ts";
+import { ClientClosed } from "./transport.ts";
 import { INITIAL_EVENTS_END, type WatchEvent } from "./watch.ts";
 
 /** A server that refuses for another reason cannot send its state as events: over an old etcd, an apiserver says so with an internal error. */
@@ -30,15 +32,14 @@ export interface ReflectorStore<T> {
   set(object: T): void;
   delete(object: T): void;
 }
-export interface ReflectorOptions<T extends ApiObject> {
+export interface ReflectorOptions<T extends ApiObject> extends Context {
   readonly client: ResourceClient<T>;
   readonly selection: Selection;
   readonly store: ReflectorStore<T>;
   /** Makes objects smaller before they are kept. */
   readonly transform?: ((object: T) => T) | undefined;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Log;
+  /** @internal The resource may be removed from the server at any time, so that is no cause for a warning. */
+  readonly mayVanish?: boolean | undefined;
 }
 
 /**
@@ -47,6 +48,7 @@ export interface ReflectorOptions<T extends ApiObject> {
  */
 export class Reflector<T extends ApiObject> {
   readonly #o: ReflectorOptions<T>;
+  readonly #refusals: RefusalLog;
   readonly #stop = new AbortController();
   readonly #backoff: Backoff;
   #revision = "";
@@ -60,9 +62,10 @@ export class Reflector<T extends ApiObject> {
   );
   #running: Promise<void> | undefined;
 
-  constructor(options: ReflectorOptions<T>) {
-    this.#o = options;
-    this.#backoff = new Backoff({ minMs: RELIST_MS_MIN, maxMs: RELIST_MS_MAX, random: options.random });
+  constructor(options: WithDefaults<ReflectorOptions<T>> & { readonly client: ResourceClient<T> }) {
+    this.#o = resolveOptions("Reflector", options);
+    this.#refusals = new RefusalLog(this.#o, options.client.of, ["list", "watch"]);
+    this.#backoff = new Backoff({ minMs: RELIST_MS_MIN, maxMs: RELIST_MS_MAX, random: this.#o.random });
   }
   /** The version of the last change that the store has; "" before there is any. */
   get revision(): string {
@@ -71,6 +74,14 @@ export class Reflector<T extends ApiObject> {
   /** @internal The last attempt failed with an error that waiting does not cure, and no watch has been opened since. */
   get isRefused(): boolean {
     return this.#isRefused;
+  }
+  /** @internal Says why the server refuses the resource, and what would help. */
+  get refusal(): string | undefined {
+    return this.#refusals.description;
+  }
+  /** @internal Resolves when the reflector has stopped, or its client has been closed. */
+  get ended(): Promise<void> | undefined {
+    return this.#running;
   }
   /** Standby: changes may wait until `wake`. */
   rest(): void {
@@ -87,6 +98,9 @@ export class Reflector<T extends ApiObject> {
     this.#stop.abort();
     await this.#running;
   }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
 
   async #run(): Promise<void> {
     const { signal } = this.#stop;
@@ -97,7 +111,7 @@ export class Reflector<T extends ApiObject> {
       try {
         await this.#follow(known, () => (known = true));
       } catch (error) {
-        if (signal.aborted) return;
+        if (signal.aborted || error instanceof ClientClosed) return;
         failed = true;
         known = this.#afterFailure(error, known);
       }
@@ -131,8 +145,7 @@ export class Reflector<T extends ApiObject> {
       this.#watchList = false;
       return false;
     }
-    const { group, resource } = this.#o.client.of;
-    this.#o.log.debug("watch failed", { group, resource, why: (error as Error).message });
+    if (!(this.#o.mayVanish && isNotFound(error))) this.#refusals.failed(error);
     return known;
   }
 
@@ -183,6 +196,7 @@ export class Reflector<T extends ApiObject> {
       isLate: () => this.#isResting,
     });
     this.#isRefused = false;
+    this.#refusals.succeeded();
     return events;
   }
   #take(event: WatchEvent<T>): void {

@@ -2,6 +2,7 @@ import { pushAll } from "../../lib/base/index.ts";
 import type { ApiObject, Resource } from "../api/index.ts";
 import { apiVersionOf, failure, type Json, StatusError } from "../meta/index.ts";
 import { checkDeleteOptions, checkName, checkOptions, checkSelection } from "./arguments.ts";
+import type { Context } from "./context.ts";
 import { LIST_PAGE_OBJECTS } from "./limits.ts";
 import type { ObjectToSend } from "./objects.ts";
 import type { Query, RestClient, RestRequest } from "./rest.ts";
@@ -19,7 +20,8 @@ export interface ListOptions extends Selection {
   readonly signal?: AbortSignal;
 }
 export interface WatchOptions extends Selection {
-  readonly resourceVersion: string;
+  /** Without it, the watch begins with the present objects. */
+  readonly resourceVersion?: string;
   readonly timeoutSeconds?: number;
   readonly bookmarks?: boolean;
   /** The state first, then its changes; a bookmark stands between. */
@@ -48,6 +50,7 @@ export interface DeleteOptions {
   readonly gracePeriodSeconds?: number;
   readonly propagationPolicy?: "Orphan" | "Background" | "Foreground";
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
+  readonly signal?: AbortSignal;
 }
 const PATCH_TYPES = {
   json: "application/json-patch+json",
@@ -86,6 +89,10 @@ export class ResourceClient<T extends ApiObject> {
     this.of = of;
     this.namespace = namespace;
   }
+  /** @internal */
+  get context(): Context {
+    return this.#rest.context;
+  }
   in(namespace: string): ResourceClient<T> {
     return new ResourceClient<T>(this.#rest, this.of, namespace, this.#as === undefined ? undefined : "metadata");
   }
@@ -108,7 +115,7 @@ export class ResourceClient<T extends ApiObject> {
   }
 
   get(name: string, options: { readonly resourceVersion?: string; readonly signal?: AbortSignal } = {}): Promise<T> {
-    const error = checkName(this.of.kind, name);
+    const error = checkName(this.of.kind, name) ?? checkOptions("get", "get: options", options);
     if (error !== undefined) return Promise.reject(error);
     return this.#send({
       method: "GET",
@@ -120,6 +127,8 @@ export class ResourceClient<T extends ApiObject> {
   }
   /** One page; `continue` asks for the next. */
   async list(options: ListOptions = {}): Promise<ListOf<T>> {
+    const error = checkOptions("list", "list: options", options);
+    if (error !== undefined) throw error;
     const { signal, ...query } = options;
     const list = await this.#rest.json<{
       metadata: { resourceVersion?: string; continue?: string; remainingItemCount?: number };
@@ -155,11 +164,18 @@ export class ResourceClient<T extends ApiObject> {
     }
   }
   /** Throws StatusError where the stream says so (410: list again), TransportError when it breaks; ends when the server ends it. */
-  async watch(options: WatchOptions): Promise<AsyncIterable<WatchEvent<T>>> {
-    return oneByOne(await this.watchTogether(options));
+  watch(options: WatchOptions = {}): Promise<AsyncIterable<WatchEvent<T>>> & AsyncIterable<WatchEvent<T>> {
+    const opening = this.watchTogether(options).then(oneByOne);
+    return Object.assign(opening, {
+      async *[Symbol.asyncIterator]() {
+        yield* await opening;
+      },
+    });
   }
   /** The same, where events that came together are taken together. */
   async watchTogether(options: WatchOptions): Promise<AsyncIterable<readonly WatchEvent<T>[]>> {
+    const error = checkOptions("watch", "watch: options", options);
+    if (error !== undefined) throw error;
     const { signal, bookmarks, sendInitialEvents, shared, isLate, ...query } = options;
     const initial: Query = sendInitialEvents ? { sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" } : {};
     const chunks = await this.#rest.events({
@@ -205,12 +221,19 @@ export class ResourceClient<T extends ApiObject> {
   async delete(name: string, options: DeleteOptions = {}): Promise<void> {
     const error = checkName(this.of.kind, name) ?? checkDeleteOptions("delete", options);
     if (error !== undefined) throw error;
-    await this.#send({ method: "DELETE", path: this.path(name), body: deleteBody(options), unread: true });
+    await this.#send({ method: "DELETE", path: this.path(name), body: deleteBody(options), signal: options.signal, unread: true });
   }
   async deleteCollection(selection: Selection & { readonly limit?: number } = {}, options: DeleteOptions = {}): Promise<void> {
     const error = checkSelection(selection) ?? checkDeleteOptions("deleteCollection", options);
     if (error !== undefined) throw error;
-    await this.#send({ method: "DELETE", path: this.path(), query: { ...selection }, body: deleteBody(options), unread: true });
+    await this.#send({
+      method: "DELETE",
+      path: this.path(),
+      query: { ...selection },
+      body: deleteBody(options),
+      signal: options.signal,
+      unread: true,
+    });
   }
   /** A subresource of an object: scale, status (GET and PUT), binding and eviction (POST). */
   subresource<R = Json>(method: RestRequest["method"], name: string, subresource: string, body?: unknown, query?: Query): Promise<R> {
@@ -261,4 +284,4 @@ export class ResourceClient<T extends ApiObject> {
     return { apiVersion: apiVersionOf(this.of), kind: this.of.kind, ...object };
   }
 }
-const deleteBody = (options: DeleteOptions): unknown => ({ kind: "DeleteOptions", apiVersion: "v1", ...options });
+const deleteBody = ({ signal: _, ...options }: DeleteOptions): unknown => ({ kind: "DeleteOptions", apiVersion: "v1", ...options });

@@ -1,15 +1,17 @@
 import { type Bytes, utf8, utf8Text, verify } from "../../lib/base/index.ts";
 import { type Clock, pause, stage } from "../../lib/host/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.ts";
 import type { ApiObject, Resource, Sendable, TypedResource } from "../api/index.ts";
 import { asRead, encodeJson, equalJson, type Json } from "../meta/index.ts";
 import { decodeStoredJson } from "../schema/index.ts";
 import { type ApplyOptions, applyAll } from "./apply.ts";
 import { encodeBody } from "./body.ts";
+import type { Context, ContextOptions } from "./context.ts";
 import { refusalOf } from "./errors.ts";
 import { RETRIES_MAX, RETRY_AFTER_SECONDS_MAX } from "./limits.ts";
 import type { ClientMetrics } from "./loop-metrics.ts";
 import { ResourceClient } from "./resource-client.ts";
-import type { SharedEvent, Transport, TransportRequest, TransportResponse } from "./transport.ts";
+import { ClientClosed, type SharedEvent, type Transport, type TransportRequest, type TransportResponse } from "./transport.ts";
 import type { Declared, DeclaresManifest, Manifest, TypedResourceClient } from "./typed.ts";
 import { eachAlone } from "./watch.ts";
 
@@ -22,9 +24,20 @@ export interface Fence {
 }
 export const FENCE_HEADER = "trimast-fence";
 
-export interface RestClientOptions {
+/** Ends a client's requests with a signal, and can refuse each write by throwing. */
+export interface Guard {
+  readonly signal: AbortSignal;
+  beforeWrite(): void;
+}
+/** What a client shares with those that are derived from it. */
+interface Connection {
+  readonly context: Context;
+  readonly closing: AbortController;
+  honoursFences: boolean;
+}
+
+export interface RestClientOptions extends ContextOptions {
   readonly transport: Transport;
-  readonly clock: Clock;
   /** Its first word is the field manager of what it writes. */
   readonly userAgent: string;
   /** Where `apply` puts objects that name no namespace. Default "default". */
@@ -64,15 +77,58 @@ export class RestClient {
   readonly clock: Clock;
   readonly #options: RestClientOptions;
   readonly #fence: (() => Fence | undefined) | undefined;
+  #connection: Connection;
+  #guard: Guard | undefined;
   constructor(options: RestClientOptions, fence?: () => Fence | undefined) {
+    const { clock = createNodeClock(), random = createNodeRandom(), log = createNodeLog({ level: "warn" }) } = options;
     this.#options = options;
-    this.clock = options.clock;
+    this.clock = clock;
     this.#fence = fence;
+    // Only Trimast's own API can be in this process, and so take values.
+    this.#connection = {
+      context: { clock, random, log },
+      closing: new AbortController(),
+      honoursFences: options.transport.takesValues === true,
+    };
   }
 
-  /** Returns a client whose writes the apiserver only accepts while this acquisition is valid. */
+  /** The clock, the random source and the log that informers, queues, elections and controllers use unless they get their own. */
+  get context(): Context {
+    return this.#connection.context;
+  }
+  /** Aborts when the client is closed. */
+  get closed(): AbortSignal {
+    return this.#connection.closing.signal;
+  }
+
+  /**
+   * Returns a client whose writes the apiserver only accepts while this acquisition is valid. Only Trimast checks fences, so the client
+   * sends no write to another server, and rejects instead.
+   */
   withFence(fence: Fence | (() => Fence | undefined)): RestClient {
-    return new RestClient(this.#options, typeof fence === "function" ? fence : () => fence);
+    return this.#derive(typeof fence === "function" ? fence : () => fence, this.#guard);
+  }
+  /** @internal */
+  withGuard(guard: Guard): RestClient {
+    return this.#derive(this.#fence, guard);
+  }
+  #derive(fence: (() => Fence | undefined) | undefined, guard: Guard | undefined): RestClient {
+    const client = new RestClient({ ...this.#options, ...this.context }, fence);
+    client.#connection = this.#connection;
+    client.#guard = guard;
+    return client;
+  }
+  async #requireFences(signal: AbortSignal | undefined): Promise<void> {
+    const { gitVersion } = await this.json<{ readonly gitVersion?: string }>({ method: "GET", path: "/version", signal });
+    if (!gitVersion?.endsWith("+trimast"))
+      throw new Error(`withFence: only Trimast checks fences, and this server is Kubernetes ${gitVersion}: use startController instead`);
+    this.#connection.honoursFences = true;
+  }
+  /** A stream ends when the client is closed. Other requests go on, as those of a process that has crashed would. */
+  #withSignals(request: RestRequest, { stream }: Answer): RestRequest {
+    if (!stream && this.#guard === undefined) return request;
+    const signals = [request.signal, this.#guard?.signal, stream ? this.closed : undefined].filter((signal) => signal !== undefined);
+    return { ...request, signal: signals.length === 1 ? signals[0] : AbortSignal.any(signals) };
   }
 
   /** The namespace of the kubeconfig's context, or the pod's own namespace. */
@@ -134,9 +190,11 @@ export class RestClient {
   }
 
   /** Repeats what the server asked to repeat, and nothing else: a lost answer may have been a success. */
-  async #accepted(request: RestRequest, answer: Answer): Promise<TransportResponse> {
+  async #accepted(given: RestRequest, answer: Answer): Promise<TransportResponse> {
+    const request = this.#withSignals(given, answer);
     // Yield once, so that a caller that issues many requests finishes its synchronous work first.
     await stage;
+    if (this.#fence !== undefined && !this.#connection.honoursFences && request.method !== "GET") await this.#requireFences(request.signal);
     for (let tries = 0; ; tries++) {
       const beganMs = this.clock.monotonicMs();
       const response = await this.#send(request, answer);
@@ -149,6 +207,9 @@ export class RestClient {
     }
   }
   #send(request: RestRequest, answer: Answer): Promise<TransportResponse> {
+    this.closed.throwIfAborted();
+    this.#guard?.signal.throwIfAborted();
+    if (request.method !== "GET") this.#guard?.beforeWrite();
     const fence = request.method === "GET" ? undefined : this.#fence?.();
     const headers: Record<string, string> = {
       accept: request.accept ?? "application/json",
@@ -173,7 +234,9 @@ export class RestClient {
       unread: request.unread,
     });
   }
+  /** Ends the client's watches, informers, elections and controllers, and refuses later requests. No Lease is released. */
   close(): void {
+    this.#connection.closing.abort(new ClientClosed());
     this.#options.transport.close();
   }
   [Symbol.dispose](): void {

@@ -66,3 +66,9 @@ export class TransportError extends Error {
 }
 /** No connection was established, so the request had no effect. */
 export class NotSentError extends TransportError {}
+/** The client has been closed. */
+export class ClientClosed extends NotSentError {
+  constructor() {
+    super("CLOSED", "the client is closed");
+  }
+}

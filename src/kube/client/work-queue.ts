@@ -1,10 +1,15 @@
-import { backoffMs } from "../../lib/base/index.ts";
+import { backoffMs, type Duration, toMilliseconds } from "../../lib/base/index.ts";
 import type { Clock, Timer } from "../../lib/host/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { checkOptions } from "./arguments.ts";
 import { REQUEUE_MS_MAX, REQUEUE_MS_MIN, REQUEUES_BURST, REQUEUES_PER_SECOND } from "./limits.ts";
 import type { QueueMeter } from "./loop-metrics.ts";
+import type { RestClient } from "./rest.ts";
 
 export interface WorkQueueOptions {
-  readonly clock: Clock;
+  /** Default: the client's clock, or else the machine's. */
+  readonly clock?: Clock | undefined;
+  readonly client?: RestClient | undefined;
   readonly minMs?: number;
   readonly maxMs?: number;
   readonly meter?: QueueMeter | undefined;
@@ -30,12 +35,14 @@ export class WorkQueue {
   #filledMs: number;
   #stopped = false;
 
-  constructor(options: WorkQueueOptions) {
-    this.#clock = options.clock;
+  constructor(options: WorkQueueOptions = {}) {
+    const error = checkOptions("WorkQueue", "WorkQueue: options", options);
+    if (error !== undefined) throw error;
+    this.#clock = options.clock ?? options.client?.clock ?? createNodeClock();
     this.#minMs = options.minMs ?? REQUEUE_MS_MIN;
     this.#maxMs = options.maxMs ?? REQUEUE_MS_MAX;
     this.#meter = options.meter;
-    this.#filledMs = options.clock.monotonicMs();
+    this.#filledMs = this.#clock.monotonicMs();
   }
 
   get length(): number {
@@ -48,7 +55,8 @@ export class WorkQueue {
     if (!this.#busy.has(key)) this.#push(key);
   }
   /** If a key is added with several delays, the earliest counts. */
-  addAfter(key: string, delayMs: number): void {
+  addAfter(key: string, delay: Duration): void {
+    const delayMs = typeof delay === "number" ? delay : toMilliseconds(delay, "addAfter: delay");
     if (this.#stopped) return;
     if (delayMs <= 0) {
       this.add(key);
@@ -99,6 +107,9 @@ export class WorkQueue {
     for (const { timer } of this.#waiting.values()) timer.cancel();
     this.#waiting.clear();
     for (const taker of this.#takers.splice(0)) taker(undefined);
+  }
+  [Symbol.dispose](): void {
+    this.stop();
   }
 
   #push(key: string): void {

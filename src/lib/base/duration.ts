@@ -53,3 +53,14 @@ export function formatDuration(nanoseconds: bigint): string {
   if (minutes === 0n) return seconds;
   return minutes < 60n ? `${minutes}m${seconds}` : `${minutes / 60n}h${minutes % 60n}m${seconds}`;
 }
+
+/** A number of milliseconds, or a string such as "90s" or "1h30m". All three libraries take their durations in this form. */
+export type Duration = number | string;
+
+/** `path` names the argument in the RangeError that an invalid duration causes. */
+export function toMilliseconds(time: unknown, path?: string): number {
+  const ms = typeof time === "string" ? Number(parseDuration(time)) / 1e6 : time;
+  if (typeof ms === "number" && ms >= 0 && Number.isFinite(ms)) return ms;
+  const given = `${path === undefined ? "" : `${path}: `}${typeof time === "string" ? `"${time}"` : String(time)}`;
+  throw new RangeError(`${given} is not a valid duration: use milliseconds, or a string such as "90s" or "1h30m"`);
+}

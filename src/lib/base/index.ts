@@ -26,7 +26,7 @@ export {
   utf8Text,
 } from "./bytes.ts";
 export { crc32c, crc32cOfLatin1 } from "./crc32c/index.ts";
-export { formatDuration, parseDuration } from "./duration.ts";
+export { type Duration, formatDuration, parseDuration, toMilliseconds } from "./duration.ts";
 export type { Family, Labels, MetricType } from "./exposition.ts";
 export { counter, counters, EXPOSITION_TYPE, familiesText, gauge, sampleLine } from "./exposition.ts";
 export { noteGarbage, setYoungCollector } from "./garbage.ts";

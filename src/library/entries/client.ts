@@ -1,7 +1,6 @@
 // This is the entry point `trimast/client`, for programs that call a Kubernetes API server, such as tools, tests and
 // operators.
 import { findCluster, httpsTransport, RestClient } from "../../kube/client/index.ts";
-import { createNodeClock } from "../../lib/host/node/index.ts";
 import { readers } from "../../store/etcd/checked/index.ts";
 
 export type * from "../../kube/api/index.ts";
@@ -36,5 +35,5 @@ const readOptions = readers.optionsObject({ kubeconfig: readOptionalName, contex
 export async function connectCluster(options?: ConnectOptions): Promise<RestClient> {
   const { userAgent = "trimast-client", ...search } = readOptions(options, "connectCluster: options");
   const { https, namespace } = findCluster({ ...search, env: process.env });
-  return new RestClient({ transport: httpsTransport(https), clock: createNodeClock(), userAgent, defaultNamespace: namespace });
+  return new RestClient({ transport: httpsTransport(https), userAgent, defaultNamespace: namespace });
 }

@@ -5,7 +5,7 @@ import { omitUndefined } from "../../lib/base/index.ts";
 import type { TlsFiles } from "../../lib/host/index.ts";
 import { readAllowedUsers } from "../../lib/host/node/index.ts";
 import { readers } from "../../store/etcd/checked/index.ts";
-import { optional, readName, readSignal } from "../kv/index.ts";
+import { optional, readName, readSignal } from "../../store/kv/index.ts";
 
 // Validates the options of `open()` in `trimast/kv`, which embeds an etcd-compatible store member in the caller's
 // process, and converts them into a cluster configuration. Each `read...` function takes a value and its path for error

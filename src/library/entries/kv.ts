@@ -19,7 +19,7 @@ import {
 } from "../../store/etcd/checked/index.ts";
 import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.ts";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
-import { AbortScope, createKv, type Kv, optional, Session, StoreClosed } from "../kv/index.ts";
+import { AbortScope, createKv, type Kv, optional, Session, StoreClosed } from "../../store/kv/index.ts";
 import { checkPeers, checkWithoutPeers, configuredPeerUrls, memberPeerUrls, type PeersCheck } from "./kv-members.ts";
 import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./kv-options.ts";
 
@@ -72,8 +72,16 @@ export type {
   WatchCreateInput,
 } from "../../store/etcd/checked/index.ts";
 export { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.ts";
-export { LeaseLost, LockLost, OutcomeUnknown, RevisionConflict, StoreClosed, StoreUnavailable } from "../kv/index.ts";
-export type * from "../kv/types.ts";
+export {
+  LeaseLost,
+  LockLost,
+  OutcomeUnknown,
+  RevisionConflict,
+  StoreClosed,
+  StoreUnavailable,
+  TransactionConflict,
+} from "../../store/kv/index.ts";
+export type * from "../../store/kv/types.ts";
 export type { OpenOptions } from "./kv-options.ts";
 
 /** A store member that runs in this process. It has the same interface as a remote store. */

@@ -1,7 +1,7 @@
 import type { LocalGroup, RunningApiServer } from "../../control-plane/apiserver/index.ts";
 import type { ControllersOptions, RunningControllers } from "../../control-plane/controllers/index.ts";
 import { type Node, RESOURCES } from "../../kube/api/index.ts";
-import { InformerFactory, type RestClient } from "../../kube/client/index.ts";
+import { InformerFactory, pickContext, type RestClient } from "../../kube/client/index.ts";
 import { ADDONS_KEY, hasAddon } from "../../kube/meta/index.ts";
 import { DelayedTask } from "../../lib/host/index.ts";
 import { ADDONS_LEASE } from "./handover.ts";
@@ -21,7 +21,7 @@ const RETRY_MS = 10_000;
  */
 export function startAddons({ api, client, nodesClient, ...options }: AddonsOptions): Pick<RunningControllers, "nudge" | "stop"> {
   const { clock, log } = options;
-  const informers = new InformerFactory({ ...options, client: nodesClient });
+  const informers = new InformerFactory(pickContext({ ...options, client: nodesClient }));
   const nodes = informers.of<Node>(RESOURCES.nodes, { labelSelector: `${ADDONS_KEY}=true` });
   let controllers: RunningControllers | undefined;
   let metrics: LocalGroup | undefined;
@@ -52,7 +52,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
   api.beforeDiscovery(async () => {
     if (isStopped) return;
     informers.start();
-    await nodes.synced();
+    await nodes.syncedOrStopped();
     if (nodes.lister.list().length > 0) await syncAddons().catch(logFailure);
   });
 

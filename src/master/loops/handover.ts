@@ -4,6 +4,7 @@ import {
   isConflict,
   isNotFound,
   type Lease,
+  pickContext,
   type RestClient,
   releasedLease,
   retryOnUnknownOutcome,
@@ -46,7 +47,7 @@ export function watchLeaseReleases(
   host: Pick<Host, "clock" | "random" | "log">,
   onRelease: () => void,
 ): InformerFactory {
-  const informers = new InformerFactory({ ...host, client });
+  const informers = new InformerFactory(pickContext({ ...host, client }));
   const handleUpdate = ({ metadata, spec }: Lease): void => {
     if (LEASES.includes(metadata.name) && spec?.holderIdentity === "") onRelease();
   };

@@ -5,6 +5,7 @@ import {
   isAlreadyExists,
   isConflict,
   isNotFound,
+  pickContext,
   type Resource,
   resource,
   timeText,
@@ -138,7 +139,7 @@ export class GatewayApi {
         if (!isAlreadyExists(error)) throw error;
       });
     const followed = this.#begin(grants);
-    await followed.informers.synced();
+    await followed.informers.syncedOrStopped();
     if (this.#isClosed) {
       await followed.informers.stop();
       return true;
@@ -158,7 +159,7 @@ export class GatewayApi {
     }
   }
   #begin(grants: Resource): Followed {
-    const informers = new InformerFactory(this.#options);
+    const informers = new InformerFactory(pickContext(this.#options));
     const handle = (): void => this.#options.changed();
     const follow = <T extends ApiObject>(of: Resource): (() => readonly T[]) => {
       const informer = informers.of<T>(of);

@@ -110,7 +110,7 @@ export class IngressController {
   }
   /** Resolves when the Ingresses that are there have their ports, or cannot have them. */
   async ready(): Promise<void> {
-    await this.#options.informers.of<Ingress>(RESOURCES.ingresses).synced();
+    await this.#options.informers.of<Ingress>(RESOURCES.ingresses).syncedOrStopped();
     if (this.#isClosed) return;
     await new Promise<void>((resolve) => {
       this.#applied = resolve;

@@ -1,5 +1,5 @@
 import { RESOURCES, type Secret } from "../../kube/api/index.ts";
-import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.ts";
+import { type Informer, InformerFactory, type InformerFactoryOptions, pickContext } from "../../kube/client/index.ts";
 import { pause } from "../../lib/host/index.ts";
 
 export const TLS_SECRET_SELECTOR = "type=kubernetes.io/tls";
@@ -49,11 +49,11 @@ export class TlsSecretWatcher {
 
   #watch(key: string): Promise<void> {
     const [namespace = "", name = ""] = key.split("/");
-    const informers = new InformerFactory(this.#options);
+    const informers = new InformerFactory(pickContext(this.#options));
     const secrets = informers.of<Secret>(RESOURCES.secrets, { namespace, fieldSelector: `metadata.name=${name},${TLS_SECRET_SELECTOR}` });
     secrets.addHandlers({ add: this.#onChange, update: this.#onChange, delete: this.#onChange });
     this.#watched.set(key, { informers, secrets });
     informers.start();
-    return informers.synced();
+    return informers.syncedOrStopped();
   }
 }

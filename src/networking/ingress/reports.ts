@@ -1,5 +1,5 @@
 import { type Ingress, type Node, RESOURCES } from "../../kube/api/index.ts";
-import { CoreEventRecorder, type InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.ts";
+import { CoreEventRecorder, type InformerFactory, type InformerFactoryOptions, pickContext } from "../../kube/client/index.ts";
 import { readPortReport } from "../../kube/meta/index.ts";
 import type { Certificates } from "./certificates.ts";
 import type { OpenPorts } from "./entrances.ts";
@@ -38,7 +38,7 @@ export class Reports {
   #isClosed = false;
   constructor(options: ReportsOptions) {
     this.#options = options;
-    this.#problems = new Problems(new CoreEventRecorder({ ...options, component: "trimast-ingress" }));
+    this.#problems = new Problems(new CoreEventRecorder({ ...pickContext(options), component: "trimast-ingress" }));
   }
 
   /** Writes nothing more than what is on its way. */

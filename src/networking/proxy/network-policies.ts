@@ -1,5 +1,5 @@
 import { type Namespace, type NetworkPolicy, type Node, type Pod, RESOURCES } from "../../kube/api/index.ts";
-import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.ts";
+import { type Informer, InformerFactory, type InformerFactoryOptions, pickContext } from "../../kube/client/index.ts";
 import { encodeJson } from "../../lib/base/index.ts";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.ts";
 import type { ManagedNftTable, NodeNetwork } from "../network/index.ts";
@@ -44,7 +44,7 @@ export class NetworkPolicies {
   constructor(options: NetworkPoliciesOptions) {
     this.#options = options;
     const { clock, log, informers } = options;
-    this.#factory = new InformerFactory(options);
+    this.#factory = new InformerFactory(pickContext(options));
     this.#policies = this.#factory.of<NetworkPolicy>(RESOURCES.networkPolicies);
     this.#namespaces = informers.of<Namespace>(RESOURCES.namespaces);
     this.#nodes = informers.of<Node>(RESOURCES.nodes);
@@ -86,7 +86,7 @@ export class NetworkPolicies {
 
   async #apply(): Promise<boolean> {
     const { hasFilter, nodeName } = this.#options;
-    await Promise.all([this.#policies.synced(), this.#namespaces.synced()]);
+    await Promise.all([this.#policies.syncedOrStopped(), this.#namespaces.syncedOrStopped()]);
     if (this.#isStopped) return true;
     const policies = this.#policies.lister.list();
     if (!hasFilter) {
@@ -102,7 +102,7 @@ export class NetworkPolicies {
       return true;
     }
     const pods = this.#watchPods();
-    await pods.synced();
+    await pods.syncedOrStopped();
     if (this.#isStopped) return true;
     const [namespaces, nodes, all] = [this.#namespaces.lister.list(), this.#nodes.lister.list(), pods.lister.list()];
     for (const { family, table } of this.#tables)
@@ -111,7 +111,7 @@ export class NetworkPolicies {
   }
   #watchPods(): Informer<Pod> {
     if (this.#pods !== undefined) return this.#pods.informer;
-    const factory = new InformerFactory(this.#options);
+    const factory = new InformerFactory(pickContext(this.#options));
     const informer = factory.of<Pod>(RESOURCES.pods);
     const changed = (): void => this.#task.scheduleAfter(GATHER_MS);
     informer.addHandlers({ add: changed, delete: changed, update: (old, now) => factsOf(old) !== factsOf(now) && changed() });

@@ -1,7 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { type Node, type Pod, RESOURCES, type Service } from "../../kube/api/index.ts";
-import { CoreEventRecorder, type EventRecorder, InformerFactory, type RestClient } from "../../kube/client/index.ts";
+import { CoreEventRecorder, type EventRecorder, InformerFactory, pickContext, type RestClient } from "../../kube/client/index.ts";
 import type { Family, Random } from "../../lib/base/index.ts";
 import { cgroups } from "../../lib/host/cgroups/index.ts";
 import type { Clock, Log, Timer } from "../../lib/host/index.ts";
@@ -108,7 +108,7 @@ export async function startKubelet(given: KubeletOptions): Promise<Kubelet> {
   const logins = await NodeLogins.open({ home: homedir(), providers: options.credentialProviders, ...options });
   const parts = { machine, pressures, drivers, devices, claimDevices, metrics, pulls, logs, logins };
   const context = await contextOf(options, surroundings, parts);
-  const informers = new InformerFactory(options);
+  const informers = new InformerFactory(pickContext(options));
   const podInformer = informers.of<Pod>(RESOURCES.pods, { fieldSelector: `spec.nodeName=${name}` });
   const searches = searchPaths(podInformer, () => context.dns);
   const pods: NodePods = new NodePods(context, podInformer, surroundings.node);
@@ -144,7 +144,7 @@ export async function startKubelet(given: KubeletOptions): Promise<Kubelet> {
   // Before the API's pods: it shows static ones too.
   await statics.start();
   informers.start();
-  await podInformer.synced();
+  await podInformer.syncedOrStopped();
   pods.start();
   guard.start();
   const rotation = repeat(clock, ROTATE_MS, () => rotateLogs(context, pods), log);
@@ -227,13 +227,13 @@ interface Surroundings {
 }
 /** Resolves when the services are known: the first containers get them as environment variables. */
 async function watchSurroundings(options: KubeletOptions): Promise<Surroundings> {
-  const { informers = new InformerFactory(options) } = options;
+  const { informers = new InformerFactory(pickContext(options)) } = options;
   const undo: (() => void)[] = [];
   const services = informers.of<Service>(RESOURCES.services);
   const nodes = informers.of<Node>(RESOURCES.nodes, { fieldSelector: `metadata.name=${options.name}` });
   informers.start();
-  await services.synced();
-  const events = new CoreEventRecorder({ ...options, component: "kubelet", host: options.name });
+  await services.syncedOrStopped();
+  const events = new CoreEventRecorder({ ...pickContext(options), component: "kubelet", host: options.name });
   return {
     services: () => services.lister.list(),
     node: () => nodes.lister.get(options.name),

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "../../cluster/directory/index.ts";
 import { type Node, RESOURCES } from "../../kube/api/index.ts";
-import { InformerFactory, type RestClient } from "../../kube/client/index.ts";
+import { InformerFactory, pickContext, type RestClient } from "../../kube/client/index.ts";
 import type { Random } from "../../lib/base/index.ts";
 import type { Clock, Log } from "../../lib/host/index.ts";
 import type { NodeNetwork } from "../../networking/network/index.ts";
@@ -25,7 +25,7 @@ const CONFIGURATION = /\.(conf|conflist|json)$/;
  * ours steps back for it. Returns a function that ends the wait for the range.
  */
 export function ensureEngineNetwork({ directory, nodeName, log, ...parts }: EngineNetworkOptions): () => void {
-  const informers = new InformerFactory({ log, ...parts });
+  const informers = new InformerFactory(pickContext({ log, ...parts }));
   const write = ({ spec }: Node): void => {
     const ranges = spec?.podCIDRs ?? [];
     if (ranges.length === 0) return;

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { VERSION } from "../../cluster/settings/index.ts";
-import { ClientMetrics, componentTransport, InformerFactory, RestClient, readKubeconfig } from "../../kube/client/index.ts";
+import { ClientMetrics, componentTransport, InformerFactory, pickContext, RestClient, readKubeconfig } from "../../kube/client/index.ts";
 import { ADDONS, type Addon, KUBERNETES_VERSION } from "../../kube/meta/index.ts";
 import type { Log } from "../../lib/host/index.ts";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.ts";
@@ -176,7 +176,7 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const own = { directory: join(root, "runtime"), clock, log, pull, reservedPorts: reservedMasterPorts(args) };
   const cri = await openCri(runtime, waitForApiReady({ ...wait, client }).catch(refuse), own);
   const parts = { client, clock, random: createNodeRandom(), log };
-  const informers = new InformerFactory(parts);
+  const informers = new InformerFactory(pickContext(parts));
   let traffic: Traffic | undefined;
   const kubelet = await startKubelet({
     ...{ ...parts, ...settingsOf(args, name), informers, cri, name, address, root },

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { replaceFile } from "../../cluster/directory/index.ts";
 import { isLoopback } from "../../cluster/settings/index.ts";
 import { type EndpointSlice, RESOURCES } from "../../kube/api/index.ts";
-import { ApiServers, InformerFactory, type InformerFactoryOptions, serversOf } from "../../kube/client/index.ts";
+import { ApiServers, InformerFactory, type InformerFactoryOptions, pickContext, serversOf } from "../../kube/client/index.ts";
 import { FRONT_ANNOTATION } from "../../kube/meta/index.ts";
 import { parseHostAndPort } from "../../lib/base/index.ts";
 
@@ -28,7 +28,7 @@ export class ApiServerTracker {
 
   /** Watches the EndpointSlice of the `kubernetes` Service for the masters' addresses. */
   watchEndpoints(options: InformerFactoryOptions): { stop(): Promise<void> } {
-    const informers = new InformerFactory(options);
+    const informers = new InformerFactory(pickContext(options));
     // Do not watch if the masters are on loopback, where they publish only a placeholder, or if the URL has a path,
     // which indicates a proxy.
     if (isLoopback(parseHostAndPort(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;

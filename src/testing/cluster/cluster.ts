@@ -11,6 +11,7 @@ import { requireRealTimers } from "../../lib/host/node/index.ts";
 import { readText } from "../../lib/host/text/index.ts";
 import type { EtcdApi } from "../../store/etcd/api/index.ts";
 import { checkedApi, type KvApi, Lifetime } from "../../store/etcd/checked/index.ts";
+import { createNamespace, Session, StoreClosed } from "../../store/kv/index.ts";
 import { asRoot } from "./as-root.ts";
 import { AwaitedPods } from "./awaited-pods.ts";
 import { reportClients } from "./clients.ts";
@@ -117,7 +118,7 @@ async function startComponents(
   // `Ports` opens loopback listeners on demand, for clients outside this process.
   const ports = new Ports({ world, masters, injector, awaitedPods, handle: apiProxy, isPerMaster });
   const createClient = (transport: Transport, clientClock = clock): RestClient =>
-    new RestClient({ transport, clock: clientClock, userAgent: "trimast-testing" });
+    new RestClient({ transport, clock: clientClock, random: world.random.fork("client"), userAgent: "trimast-testing" });
   const createClientAs = (identity: LoopbackUser): RestClient =>
     createClient(withTimeAdvance(loopbackTransport({ handle: apiProxy, identity }), world));
   const client = createClientAs(ADMIN);
@@ -137,10 +138,14 @@ async function startComponents(
     startNodes({ ...options, awaitedPods }, { ...world, clock: nodesClock }, nodesClient, nodeDisposers),
   );
   for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(prefixWithFile(error, file)));
+  const session = new Session({ api: store, clock, random: world.random.fork("kv"), whileWaiting: advanceTimeUntilSettled });
+  disposers.defer(() => session.abortAll(new StoreClosed()));
+  const kv = createNamespace(session);
   const cluster: StartedCluster["cluster"] = {
     client,
     as: (user, groups) => createClientAs(loopbackUser(user, groups)),
     etcd: withCheckedArguments(store),
+    kv,
     https: (credentials) => ports.https(credentials),
     kubeconfigFile: (credentials) => ports.kubeconfigFile(credentials),
     grpc: (credentials) => ports.grpc(credentials),

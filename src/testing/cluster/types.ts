@@ -4,6 +4,7 @@ import type { FaultKind } from "../../faults/table/index.ts";
 import type { RestClient } from "../../kube/client/index.ts";
 import type { Stage } from "../../node/kubelet/index.ts";
 import type { KvApi } from "../../store/etcd/checked/index.ts";
+import type { KvNamespace } from "../../store/kv/index.ts";
 import type { RaftReport } from "../../store/raft/story/index.ts";
 import type { FaultHandle, FaultOptions } from "./faults.ts";
 import type { Credentials } from "./ports.ts";
@@ -49,6 +50,8 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   as(user: string, groups?: readonly string[]): RestClient;
   /** Gives direct access to the cluster's store. Injected faults do not affect these calls. */
   readonly etcd: KvApi;
+  /** The handle of `trimast/kv` for that store. Its leases, locks and retries run on the cluster's clock, and it ends with the cluster. */
+  readonly kv: KvNamespace;
   /** Opens a loopback socket for kubectl and other clients. Its address stays the same when masters die. */
   https(credentials?: Credentials): Promise<{ readonly server: string; readonly kubeconfig: string }>;
   /** Does the same as `https`, and resolves to the path of the kubeconfig. The file's folder is deleted when the cluster stops. */

@@ -1,7 +1,5 @@
 import type { temporaryPki } from "../../cluster/pki/index.ts";
-import { parseDuration } from "../../cluster/settings/index.ts";
 import type { ApiServerOptions } from "../../control-plane/apiserver/index.ts";
-import { encodeJson } from "../../lib/base/index.ts";
 import type { Host } from "../../lib/host/index.ts";
 import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.ts";
 import type { LoopsOptions } from "../../master/loops/index.ts";
@@ -56,13 +54,4 @@ export const toServerTls = ({ server, ca }: Keys) => ({
   ca,
 });
 
-/** A number of milliseconds, or a string such as "90s" or "1h30m". */
-export type Duration = number | string;
-
-export function toMilliseconds(time: Duration): number {
-  const ms = typeof time === "number" ? time : parseDuration(time);
-  if (ms === undefined || !(ms >= 0 && Number.isFinite(ms))) {
-    throw new RangeError(`${encodeJson(time)} is not a valid duration: use milliseconds, or a string such as "90s" or "1h30m"`);
-  }
-  return ms;
-}
+export { type Duration, toMilliseconds } from "../../lib/base/index.ts";

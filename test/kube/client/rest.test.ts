@@ -25,11 +25,16 @@ const clientOf = (transport: Transport): RestClient => new RestClient({ transpor
 
 describe("requests", () => {
   test("a write carries the fence, a read does not", async () => {
-    const transport = new ScriptedTransport().script({ body: configMap("a", 1) }, { body: configMap("a", 2) });
+    const transport = new ScriptedTransport().script(
+      { body: configMap("a", 1) },
+      { body: { gitVersion: "v1.37.0+trimast" } },
+      { body: configMap("a", 2) },
+    );
     const maps = clientOf(transport).withFence({ key: "kube-system/x", acquisition: "u/3/me" }).resource(RESOURCES.configMaps, "default");
     const object = await maps.get("a");
     await maps.update(object);
     expect(transport.requests.map((r) => [r.method, r.headers["trimast-fence"]])).toEqual([
+      ["GET", undefined],
       ["GET", undefined],
       ["PUT", "kube-system/x;u/3/me"],
     ]);

@@ -46,6 +46,122 @@ export const DECISIONS: Readonly<Record<string, Row>> = {
     expect([...((await kv.get(n))?.bytes ?? [])]).toEqual([255, 0]);
     expect([await kv.delete(n), await kv.delete(n), await kv.get(n)]).toEqual([1, 0, undefined]);
   },
+  "keys: pages are of one revision, and a list can begin behind a key": async (kv, n) => {
+    for (const key of "abcde") await kv.put(n + key, key);
+    const pages: string[] = [];
+    for await (const { entries } of kv.pages(n, { size: 2 })) {
+      pages.push(entries.map(({ text }) => text).join(""));
+      await kv.delete(`${n}e`);
+    }
+    expect(pages).toEqual(["ab", "cd", "e"]);
+    const listAfter = async (after: string) => (await kv.list(n, { after, limit: 2 })).map(({ text }) => text).join("");
+    expect([await listAfter(`${n}a`), await listAfter("!"), await listAfter("~")]).toEqual(["bc", "ab", ""]);
+  },
+  "op.go: writes and watches return previous values, and a watch can yield whole revisions": async (kv, n) => {
+    await using revisions = kv.watchRevisions(n, { prefix: true, previous: true });
+    expect((await kv.put(`${n}a`, "1", { previous: true })).previous).toBeUndefined();
+    expect((await kv.put(`${n}a`, "2", { previous: true })).previous?.text).toBe("1");
+    await kv.put(`${n}b`, "3");
+    const { revision, previous } = await kv.delete(n, { prefix: true, previous: true });
+    expect(previous.map(({ text }) => text)).toEqual(["2", "3"]);
+    const seen = [];
+    while (seen.length < 4) seen.push((await revisions.next()).value);
+    expect(seen.map(({ changes }) => changes.map((change) => change.previous?.text))).toEqual([
+      [undefined],
+      ["1"],
+      [undefined],
+      ["2", "3"],
+    ]);
+    expect(seen[3].revision).toBe(revision);
+  },
+  "txn.go: all conditions choose one branch, and a lost lock runs neither": async (kv, n) => {
+    const [a, b] = [`${n}a`, `${n}b`];
+    const revision = await kv.put(a, "1");
+    const holds = async (...conditions) => (await kv.txn({ if: conditions })).succeeded;
+    expect(await holds({ key: a, revision }, { key: a, value: "1" }, { key: a, exists: true }, { key: b, exists: false })).toBe(true);
+    for (const wrong of [
+      { key: a, revision: 0 },
+      { key: a, value: "2" },
+      { key: b, value: "" },
+      { key: b, exists: true },
+    ])
+      expect(await holds({ key: a, revision }, wrong)).toBe(false);
+    await expect(holds({ key: a, revision: undefined })).rejects.toThrow("exactly one of");
+
+    const lock = await kv.lock(`${n}lock`);
+    const swap = {
+      if: [{ key: a, value: "1" }],
+      success: [
+        { delete: a, previous: true },
+        { put: b, value: "2" },
+      ],
+      failure: [{ get: b }],
+    };
+    const texts = async () => (await kv.txn(swap, { ifHeld: lock })).results.map((entries) => entries.map(({ text }) => text));
+    expect([await texts(), await texts()]).toEqual([[["1"], []], [["2"]]]);
+    await lock.release();
+    await expect(texts()).rejects.toThrow(LockLost);
+  },
+  "stm.go: reads are of one revision, and a change of a key that was read or written repeats the function": async (kv, n) => {
+    const [a, b, c] = [`${n}a`, `${n}b`, `${n}c`];
+    const rivals = [
+      [
+        { put: a, value: "1" },
+        { put: b, value: "1" },
+      ],
+      [{ put: c, value: "rival" }],
+      [{ delete: a }],
+    ];
+    const seen: string[] = [];
+    const result = await kv.transaction(async (transaction) => {
+      const first = await transaction.get(a);
+      if (rivals.length > 0) await kv.txn({ success: rivals.shift() });
+      seen.push(`${first?.text} ${(await transaction.get(b))?.text}`);
+      transaction.put(c, "mine");
+      transaction.delete(b);
+      return [(await transaction.get(c))?.text, await transaction.get(b)];
+    });
+    expect(seen).toEqual(["undefined undefined", "1 1", "1 1", "undefined 1"]);
+    expect([result, (await kv.list(n)).map(({ text }) => text)]).toEqual([["mine", undefined], ["mine"]]);
+    const failing = kv.transaction((transaction) => {
+      transaction.delete(c);
+      throw new Error("mine");
+    });
+    await expect(failing).rejects.toThrow("mine");
+    expect(await kv.get(c)).toBeDefined();
+  },
+  "namespace/kv.go: a namespace sees only its own keys, without their prefix": async (kv, n) => {
+    const inner = kv.namespace(n).namespace("in/");
+    await kv.put(`${n}out`, "outside");
+    await using changes = inner.watch("", { prefix: true });
+    await inner.lock("l", (hold) => inner.put("a", "1", { ifHeld: hold }));
+    expect((await changes.next()).value.key).toMatch(/^l\//);
+    expect([(await inner.list("")).map(({ key }) => key), (await kv.list(n)).map(({ key }) => key)]).toEqual([
+      ["a"],
+      [`${n}in/a`, `${n}out`],
+    ]);
+    expect(() => kv.namespace("")).toThrow(TypeError);
+  },
+  "cache: it reaches the revision of any write, also of one to another prefix": async (kv, n) => {
+    await kv.put(`${n}/b`, "1");
+    using cache = await kv.cache(`${n}/`);
+    const show = () => cache.list().map(({ text }) => text);
+    await cache.waitFor(
+      (
+        await kv.txn({
+          success: [
+            { put: `${n}/a`, value: "2" },
+            { put: `${n}/c`, value: "3" },
+          ],
+        })
+      ).revision,
+    );
+    expect(show()).toEqual(["2", "1", "3"]);
+    await kv.delete(`${n}/b`);
+    await cache.waitFor(await kv.put(`${n}other`, ""));
+    expect([show(), cache.get(`${n}/b`), cache.isStale]).toEqual([["2", "3"], undefined, false]);
+    expect(() => cache.get(`${n}other`)).toThrow("must begin with");
+  },
   "keys: a prefix selects its keys in order": async (kv, n) => {
     for (const key of ["/b", "/a", "0"]) await kv.put(n + key, key);
     expect((await kv.list(`${n}/`)).map((entry) => entry.text)).toEqual(["/a", "/b"]);

@@ -1,7 +1,7 @@
 import type { Clock } from "../../../src/lib/host/index.ts";
 import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.ts";
-import { createKv, type Kv, Session } from "../../../src/library/kv/index.ts";
 import { type EtcdApi, EtcdError, type WatchSink } from "../../../src/store/etcd/api/index.ts";
+import { createKv, type Kv, Session } from "../../../src/store/kv/index.ts";
 
 /** Runs twenty times as fast, so that a TTL of "10s" takes half a second. The store uses real time, so it never expires a lease first. */
 export function fastClock(): Clock {

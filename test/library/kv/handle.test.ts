@@ -27,6 +27,21 @@ describe.each(["memory", "disk", "gRPC"])("decisions: %s", (kind) => {
   for (const [at, [name, row]] of Object.entries(DECISIONS).entries()) test(name, () => row(remote?.kv ?? store, `row${at}-`, store.api));
 });
 
+test.each([
+  ["a deletion", (kv: library.Kv) => kv.delete("a/1")],
+  ["a put", (kv: library.Kv) => kv.put("a/1", "new")],
+])("a cache whose watch is behind does not take %s for no change", async (_, change) => {
+  await using kv = await open();
+  await kv.put("a/1", "old");
+  const deaf = new Proxy(kv.api, { get: (api, name) => (name === "watch" ? () => ({ create() {}, close() {} }) : api[name]) });
+  const link = new FaultyLink(deaf, fastClock());
+  using cache = await link.kv.cache("a/");
+  await change(kv);
+  await until("the cache is stale", () => cache.isStale);
+  expect(cache.revision).toBe(cache.get("a/1")?.revision);
+  await link.kv.close();
+});
+
 describe("updates of one key through one handle", () => {
   test("take turns, so that none is repeated", async () => {
     await using kv = await open();

@@ -5,6 +5,7 @@ import {
   isConflict,
   isNotFound,
   keyOf,
+  pickContext,
   type RestClient,
   runWorkers,
   timeText,
@@ -31,7 +32,7 @@ const WORKERS = 2;
  */
 export function startHollowAddresses(options: HollowAddressesOptions): { stop(): Promise<void> } {
   const { client, clock, log } = options;
-  const informers = new InformerFactory(options);
+  const informers = new InformerFactory(pickContext(options));
   const services = informers.of<Service>(RESOURCES.services);
   const ingresses = informers.of<Ingress>(RESOURCES.ingresses);
   const classes = informers.of<IngressClass>(RESOURCES.ingressClasses);
@@ -60,7 +61,7 @@ export function startHollowAddresses(options: HollowAddressesOptions): { stop():
     await client.resource(type, metadata.namespace).patch(metadata.name, "merge", body, { subresource: "status" });
   };
   const work = async (key: string): Promise<void> => {
-    await informers.synced();
+    await informers.syncedOrStopped();
     const [kind, name = ""] = key.split(" ");
     const service = kind === "service" ? services.lister.get(name) : undefined;
     const ingress = kind === "ingress" ? ingresses.lister.get(name) : undefined;

@@ -70,7 +70,7 @@ export function runControllers(definitions: readonly ControllerDefinition[], opt
       const over = new Promise<void>((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
       try {
         await informers.wake();
-        await Promise.race([informers.synced(), over]);
+        await Promise.race([informers.syncedOrStopped(), over]);
         if (options.sendBookmarks !== undefined) await Promise.race([informers.catchUp(options.sendBookmarks, signal), over]);
         await reign.begin(fence, signal);
         await over;

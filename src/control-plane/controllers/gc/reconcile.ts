@@ -68,7 +68,7 @@ class GarbageCollector implements RunningController {
       while (!(await this.#rediscover()) && !this.#stopped) await pause(clock, DISCOVER_AGAIN_MS);
       const timeout = pause(clock, MONITOR_SYNC_MS);
       // Another discovery may have begun some of these watches a moment ago.
-      await Promise.race([Promise.all([...this.#monitors.values()].map(({ informer }) => informer.synced())), timeout]);
+      await Promise.race([Promise.all([...this.#monitors.values()].map(({ informer }) => informer.syncedOrStopped())), timeout]);
       later();
     };
     this.#ready = first();
@@ -127,12 +127,13 @@ class GarbageCollector implements RunningController {
       clock,
       random: random.fork(monitorKey(resource)),
       log,
+      mayVanish: true,
       transform: ({ apiVersion, kind, metadata }) => ({ apiVersion, kind, metadata: slim(metadata) }),
     });
     const take = (object: ApiObject): void => this.#wanted(this.#graph.set(nodeOf(resource, object)));
     informer.addHandlers({ add: take, update: (_, now) => take(now), delete: (last) => this.#deleted(last.metadata.uid) });
     informer.start();
-    void informer.synced().then(() => this.#forgetUnwatched());
+    void informer.syncedOrStopped().then(() => this.#forgetUnwatched());
     this.#monitors.set(monitorKey(resource), { informer, resource });
   }
   #wanted({ look, elsewhere }: Wanted): void {

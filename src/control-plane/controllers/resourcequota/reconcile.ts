@@ -152,12 +152,12 @@ class ResourceQuotas implements RunningController {
     const enqueue = this.#enqueue;
     if (enqueue === undefined || this.#others.has(nameOf(of))) return this.#others.get(nameOf(of));
     const { client, clock, random, log } = this.#x;
-    const informer = new Informer<ApiObject>({ client: client.metadata(of), clock, random: random.fork(nameOf(of)), log });
+    const informer = new Informer<ApiObject>({ client: client.metadata(of), clock, random: random.fork(nameOf(of)), log, mayVanish: true });
     this.#others.set(nameOf(of), informer);
     this.#watchUsage(of, informer).start(enqueue);
     informer.start();
     // An object that is deleted between a count and the cache's initial sync causes no event.
-    void informer.synced().then(() => {
+    void informer.syncedOrStopped().then(() => {
       for (const quota of this.#quotas.lister.list()) if (this.#counts(quota, of)) enqueue(keyOf(quota));
     });
     return informer;

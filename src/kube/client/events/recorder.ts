@@ -1,7 +1,8 @@
 import { listKey, type Random, trimEndOf } from "../../../lib/base/index.ts";
-import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import type { Timer } from "../../../lib/host/index.ts";
 import type { ApiObject } from "../../api/index.ts";
 import { RESOURCES } from "../../api/index.ts";
+import { type Context, resolveOptions, type WithDefaults } from "../context.ts";
 import { isNotFound } from "../errors.ts";
 import { EVENT_NOTE_BYTES_MAX, SERIES_LOOK_MS, SERIES_OVER_MS, SERIES_WRITE_MS } from "../limits.ts";
 import type { RestClient } from "../rest.ts";
@@ -25,11 +26,8 @@ export interface GroupEventRecorder {
     readonly note: string;
   }): void;
 }
-export interface RecorderOptions {
+export interface RecorderOptions extends Context {
   readonly client: RestClient;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Log;
   readonly component: string;
   /** Where the component runs: its host's name, or empty. */
   readonly host?: string;
@@ -50,9 +48,9 @@ export class CoreEventRecorder implements EventRecorder {
   readonly #o: RecorderOptions;
   readonly #writer: EventWriter;
   readonly #correlator = new EventCorrelator();
-  constructor(options: RecorderOptions) {
-    this.#o = options;
-    this.#writer = new EventWriter(options);
+  constructor(options: WithDefaults<RecorderOptions>) {
+    this.#o = resolveOptions("EventRecorder", options);
+    this.#writer = new EventWriter(this.#o);
   }
   event(about: ApiObject | ObjectReference, type: "Normal" | "Warning", reason: string, message: string): void {
     const { component, host = "", clock, random } = this.#o;
@@ -95,6 +93,9 @@ export class CoreEventRecorder implements EventRecorder {
   stop(): Promise<void> {
     return this.#writer.stop();
   }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
 }
 
 interface Series {
@@ -112,9 +113,9 @@ export class SeriesEventRecorder implements GroupEventRecorder {
   readonly #series = new Map<string, Series>();
   #expiry: Timer | undefined;
   #stopped = false;
-  constructor(options: RecorderOptions) {
-    this.#o = options;
-    this.#writer = new EventWriter(options);
+  constructor(options: WithDefaults<RecorderOptions>) {
+    this.#o = resolveOptions("EventRecorder", options);
+    this.#writer = new EventWriter(this.#o);
   }
   event(e: Parameters<GroupEventRecorder["event"]>[0]): void {
     const { clock, random } = this.#o;
@@ -200,6 +201,9 @@ export class SeriesEventRecorder implements GroupEventRecorder {
     this.#stopped = true;
     this.#expiry?.cancel();
     return this.#writer.stop();
+  }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
   }
 }
 /** The same for events that differ in their time alone. */

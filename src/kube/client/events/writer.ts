@@ -1,7 +1,8 @@
 import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
 import { pause } from "../../../lib/host/index.ts";
+import { RESOURCES } from "../../api/index.ts";
 import { StatusError } from "../../meta/index.ts";
-import { isAlreadyExists, isNamespaceTerminating } from "../errors.ts";
+import { isAlreadyExists, isNamespaceTerminating, isNotFound } from "../errors.ts";
 import {
   EVENT_CALM_MS,
   EVENT_HELD_LOOK_MS,
@@ -11,6 +12,8 @@ import {
   EVENT_WRITES_MAX,
   EVENTS_FEW,
 } from "../limits.ts";
+import { RefusalLog } from "../refusals.ts";
+import { ClientClosed } from "../transport.ts";
 
 const TRIES_MAX = 12;
 const TRY_AGAIN_MS = 10_000;
@@ -36,6 +39,7 @@ export class EventWriter {
   /** Events that wait for a write with the same key, by key. */
   readonly #busy = new Map<string, Queued[]>();
   readonly #o: WriterOptions;
+  readonly #refusals: RefusalLog;
   /** Aborted when the time for stopping has passed. */
   readonly #end = new AbortController();
   #isStopping = false;
@@ -50,6 +54,7 @@ export class EventWriter {
   #onIdle: (() => void)[] = [];
   constructor(options: WriterOptions) {
     this.#o = options;
+    this.#refusals = new RefusalLog(options, RESOURCES.events, ["create", "patch"]);
   }
   /** Returns false if the event was dropped. */
   offer(key: string, namespace: string | undefined, write: () => Promise<void>): boolean {
@@ -114,12 +119,14 @@ export class EventWriter {
     for (let tries = 0; tries < TRIES_MAX && !this.#end.signal.aborted; tries++) {
       try {
         await write();
+        this.#refusals.succeeded();
         return;
       } catch (error) {
+        if (error instanceof ClientClosed) return;
         // A refusal stays one; a lost connection does not.
         if (error instanceof StatusError) {
           if (isNamespaceTerminating(error)) this.#dropQueued(namespace);
-          else if (!isAlreadyExists(error)) this.#o.log.debug("event refused", { why: error.message });
+          else if (!isAlreadyExists(error) && !isNotFound(error)) this.#refusals.failed(error);
           return;
         }
         await pause(this.#o.clock, TRY_AGAIN_MS * (tries === 0 ? 0.05 : 1), this.#end.signal);

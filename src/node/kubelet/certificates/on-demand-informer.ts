@@ -1,5 +1,5 @@
 import type { ApiObject } from "../../../kube/api/index.ts";
-import { type Handlers, Informer } from "../../../kube/client/index.ts";
+import { type Handlers, Informer, type InformerOptions } from "../../../kube/client/index.ts";
 import { resolvesWithin } from "../../../lib/host/index.ts";
 import { ConfigError } from "../config/index.ts";
 import { SYNC_MS_MAX } from "./limits.ts";
@@ -12,10 +12,10 @@ export interface Subscription<T extends ApiObject> {
 
 /** Runs an informer only while it has subscribers. A node without such pods thus never requests a kind that its cluster may not serve. */
 export class OnDemandInformer<T extends ApiObject> {
-  readonly #options: ConstructorParameters<typeof Informer<T>>[0];
+  readonly #options: InformerOptions<T>;
   #informer: Informer<T> | undefined;
   #subscribers = 0;
-  constructor(options: ConstructorParameters<typeof Informer<T>>[0]) {
+  constructor(options: InformerOptions<T>) {
     this.#options = options;
   }
 
@@ -25,7 +25,7 @@ export class OnDemandInformer<T extends ApiObject> {
     this.#subscribers++;
     return {
       read: async () => {
-        if (!informer.hasSynced) await resolvesWithin(informer.synced(), SYNC_MS_MAX, this.#options.clock);
+        if (!informer.hasSynced) await resolvesWithin(informer.syncedOrStopped(), SYNC_MS_MAX, this.#options.clock);
         if (!informer.hasSynced) throw new ConfigError(`${informer.of.kind} informer has not yet synced`);
         return informer.lister;
       },

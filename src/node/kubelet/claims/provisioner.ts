@@ -5,6 +5,7 @@ import {
   isAlreadyExists,
   isConflict,
   isNotFound,
+  pickContext,
   type RestClient,
   referenceTo,
   retryOnUnknownOutcome,
@@ -53,10 +54,10 @@ const QUIET_TRIES = 10;
 export async function startProvisioner(options: ProvisionerOptions): Promise<Provisioner> {
   const { client, clock, log, backend } = options;
   await retryOnUnknownOutcome(() => ensureClass(client, options.hollow));
-  const informers = new InformerFactory(options);
+  const informers = new InformerFactory(pickContext(options));
   const claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
   const volumes = informers.of<PersistentVolume>(RESOURCES.persistentVolumes);
-  const events = new CoreEventRecorder({ ...options, component: "node-folder" });
+  const events = new CoreEventRecorder({ ...pickContext(options), component: "node-folder" });
   const queue = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
   const isWaiting = (claim: PersistentVolumeClaim): boolean => {
     const node = getSelectedNode(claim);

@@ -58,7 +58,7 @@ export class HollowTaint {
   }
   /** For a node that is about to be registered: the scheduler may use it at once. */
   async first(): Promise<readonly Taint[]> {
-    await this.#real.synced();
+    await this.#real.syncedOrStopped();
     return taintsBeside(this.#real.lister.list(), []) ?? [];
   }
   /** For one that was registered: another node may have come meanwhile. */

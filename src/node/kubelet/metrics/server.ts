@@ -43,7 +43,7 @@ export async function serveMetrics(options: MetricsOptions): Promise<MetricsServ
     if (!isUsageRequest(url)) return buildMetricsResponse(url, { ...facts, measured: [] });
     // Only one process gets requests, so the others need not watch every node.
     informers.start();
-    await informers.synced();
+    await informers.syncedOrStopped();
     const real = nodes.lister.list().filter((node) => !isHollow(node));
     const failed = new Set(await options.listFailedNodes?.());
     const reporting = facts.nodes().filter(({ metadata }) => !failed.has(metadata.name));

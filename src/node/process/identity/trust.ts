@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { type ConfigMap, RESOURCES } from "../../../kube/api/index.ts";
-import { type HttpsOptions, InformerFactory, type InformerFactoryOptions, isNotFound } from "../../../kube/client/index.ts";
+import { type HttpsOptions, InformerFactory, type InformerFactoryOptions, isNotFound, pickContext } from "../../../kube/client/index.ts";
 import { CA_BUNDLE_CONFIG_MAP, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../../kube/meta/index.ts";
 import { backoffMs } from "../../../lib/base/index.ts";
 import { DelayedTask } from "../../../lib/host/index.ts";
@@ -67,7 +67,7 @@ export class NodeKeyRotator {
       this.#failures = 0;
       this.#task.scheduleAfter(0);
     };
-    this.#informers = new InformerFactory(options);
+    this.#informers = new InformerFactory(pickContext(options));
     this.#informers
       .of<ConfigMap>(RESOURCES.configMaps, {
         namespace: CA_BUNDLE_CONFIG_MAP.namespace,

@@ -1,5 +1,5 @@
 import { NodeBalancers } from "../../../control-plane/cloud/local/index.ts";
-import { CoreEventRecorder, type RestClient } from "../../../kube/client/index.ts";
+import { CoreEventRecorder, pickContext, type RestClient } from "../../../kube/client/index.ts";
 import { IngressController, type IngressOptions } from "../../../networking/ingress/index.ts";
 import { retryUntilReachable } from "../api-wait.ts";
 import type { NodeNetworkingOptions } from "./options.ts";
@@ -32,7 +32,7 @@ export async function openIngressAndBalancers(options: NodeNetworkingOptions, co
   // Start the Ingress controller first. Otherwise new load balancers could take the ports that it had before a restart.
   if (addons.has("ingress")) await openIngress(options, context);
   if (addons.has("load-balancer")) {
-    const events = new CoreEventRecorder({ ...options, component: "trimast-proxy", host: nodeName });
+    const events = new CoreEventRecorder({ ...pickContext(options), component: "trimast-proxy", host: nodeName });
     closeWithNode({ close: () => void events.stop() });
     const loadBalancers = new NodeBalancers({
       ...options,

@@ -1,6 +1,6 @@
 import { type LocalCloudOptions, localCloud } from "../../../control-plane/cloud/local/index.ts";
 import { type EndpointSlice, type NetworkPolicy, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../../kube/api/index.ts";
-import { CoreEventRecorder, type InformerFactory, referenceTo } from "../../../kube/client/index.ts";
+import { CoreEventRecorder, type InformerFactory, pickContext, referenceTo } from "../../../kube/client/index.ts";
 import { isHollowNode } from "../../../kube/meta/index.ts";
 import type { Family } from "../../../lib/base/index.ts";
 import type { Timer } from "../../../lib/host/index.ts";
@@ -163,7 +163,7 @@ export class Traffic {
     if (hasFilter && network.isMachine) this.#redirectableServices = places;
     this.#serve({ close: () => proxy.stop() });
     this.#watchConnections();
-    await informers.synced();
+    await informers.syncedOrStopped();
     await this.#publish(own, names);
     if (network.isMachine) await this.#addRoutes(own);
     // Without a packet filter of the machine's own, balancers have listeners, and those are of IPv4.
@@ -224,7 +224,7 @@ export class Traffic {
 
   #tellTakenPorts(): (service: Service, port: number, why: string) => void {
     const { nodeName } = this.#options;
-    const events = new CoreEventRecorder({ ...this.#options, component: "trimast-proxy", host: nodeName });
+    const events = new CoreEventRecorder({ ...pickContext(this.#options), component: "trimast-proxy", host: nodeName });
     this.#serve({ close: () => void events.stop() });
     return (service, port, why) => {
       const about = referenceTo({ ...service, apiVersion: "v1", kind: "Service" });
@@ -234,7 +234,7 @@ export class Traffic {
   }
   #watchConnections(): void {
     const { clock, log, runtime, nodeName } = this.#options;
-    const events = new CoreEventRecorder({ ...this.#options, component: "trimast-proxy", host: nodeName });
+    const events = new CoreEventRecorder({ ...pickContext(this.#options), component: "trimast-proxy", host: nodeName });
     const node = { kind: "Node", apiVersion: "v1", name: nodeName, uid: nodeName };
     const tell = (problem: string): void => {
       log.error("connections fail: the connection table is full", { why: problem });
@@ -286,7 +286,7 @@ export class Traffic {
     const { network, linkGroup } = runtime;
     const frame = { table: policiesTableName(linkGroup), linkGroup, podRange: range, secondPodRange: second?.range };
     const { log, nodeName } = this.#options;
-    const events = new CoreEventRecorder({ ...this.#options, component: "trimast-proxy", host: nodeName });
+    const events = new CoreEventRecorder({ ...pickContext(this.#options), component: "trimast-proxy", host: nodeName });
     const unenforced = (policy: NetworkPolicy): void => {
       const message = `does not hold for the pods of node ${nodeName}, which lacks nftables: apt-get install nftables`;
       log.warn("network policy has no effect", { policy: policy.metadata.name, why: message });

@@ -20,9 +20,10 @@ import {
   prefixEnd,
   putRequest,
   rangeRequest,
+  type TxnRequest,
   type TxnResult,
   type WithHeader,
-} from "../../store/etcd/api/index.ts";
+} from "../etcd/api/index.ts";
 import { hasCode, LeaseLost, LockLost, RevisionConflict } from "./errors.ts";
 import { PAGE_KEYS, UPDATE_ATTEMPTS_MAX, UPDATE_PAUSE_MS_MAX } from "./limits.ts";
 import { sleep } from "./scope.ts";
@@ -77,32 +78,60 @@ export interface Snapshot {
   readonly revision: number;
 }
 
+/** Returns the part of a range that follows a key. */
+export function rangeAfter(range: KeyRange, key: Bytes | undefined): KeyRange {
+  return key === undefined || Buffer.compare(key, range.key) < 0 ? range : { ...range, key: Buffer.concat([key, ZERO_BYTE]) };
+}
+
+/** Yields pages of one revision, and at least one. Throws if that revision is compacted meanwhile. */
+export async function* readPages(
+  session: Session,
+  range: KeyRange,
+  size: number,
+  readOptions: ReadOptions,
+): AsyncGenerator<Snapshot, void> {
+  let { limit: remaining = Number.POSITIVE_INFINITY } = readOptions;
+  let revision = LATEST_REVISION;
+  for (let rest = range; ;) {
+    const request = rangeRequest({ ...rest, revision, limit: Math.min(size, remaining) });
+    const page = await session.retry(readOptions, (context) => session.api.range(context, request));
+    if (revision === LATEST_REVISION) revision = page.header.revision;
+    yield { entries: page.kvs.map(toEntry), revision };
+    remaining -= page.kvs.length;
+    if (!page.more || remaining <= 0) return;
+    rest = rangeAfter(range, assertDefined(page.kvs.at(-1), "the last key of a page that is not the final page").key);
+  }
+}
+
 /** Reads page by page at one revision, and begins again if that revision is compacted meanwhile. */
 export async function readRange(session: Session, range: KeyRange, readOptions: ReadOptions): Promise<Snapshot> {
-  const { limit = Number.POSITIVE_INFINITY } = readOptions;
-  const entries: Entry[] = [];
-  let pageStart = range.key;
-  let revision = LATEST_REVISION;
   for (;;) {
-    const request = rangeRequest({ ...range, key: pageStart, revision, limit: Math.min(PAGE_KEYS, limit - entries.length) });
     try {
-      const page = await session.retry(readOptions, (context) => session.api.range(context, request));
-      if (revision === LATEST_REVISION) revision = page.header.revision;
-      entries.push(...page.kvs.map(toEntry));
-      if (!page.more || entries.length >= limit) return { entries, revision };
-
-      const lastKey = assertDefined(page.kvs.at(-1), "the last key of a page that is not the final page").key;
-      pageStart = Buffer.concat([lastKey, ZERO_BYTE]);
+      const pages = await Array.fromAsync(readPages(session, range, PAGE_KEYS, readOptions));
+      return { entries: pages.flatMap(({ entries }) => entries), revision: assertDefined(pages[0], "the first page").revision };
     } catch (error) {
       if (!hasCode(error, "compacted")) throw error;
-      pageStart = range.key;
-      revision = LATEST_REVISION;
-      entries.length = 0;
     }
   }
 }
 
-interface Conditions {
+export function sendTxn(
+  session: Session,
+  request: TxnRequest,
+  call: Pick<ReadOptions, "description" | "signal">,
+): Promise<WithHeader<TxnResult>> {
+  return session
+    .write(call, (context) => session.api.txn(context, request))
+    .catch((cause: unknown) => {
+      throw hasCode(cause, "leaseNotFound") ? new LeaseLost(`${call.description} was refused: its lease has ended`, { cause }) : cause;
+    });
+}
+
+/** The pause is random, so that rivals do not meet again. */
+export const pauseAfterConflict = (session: Session, attempt: number): Promise<void> =>
+  session.whileWaiting(sleep(session.clock, session.random.below(backoffMs(attempt, 1, UPDATE_PAUSE_MS_MAX)), session.closing));
+
+export interface Conditions {
   /** The write succeeds only if the key has this mod revision. 0 means that the key must not exist. */
   readonly ifRevision?: number | undefined;
   /** The write succeeds only if the caller still holds this lock, which means that its key's create revision equals its fencing token. */
@@ -127,11 +156,7 @@ export async function write(
   const request = { kind: "txn", compare, success: [operation], failure: compare.map(({ key }) => rangeRequest({ key })) } as const;
 
   const description = `${operation.kind === "put" ? "put" : "delete"} "${name}"`;
-  const result = await session
-    .write({ description, signal }, (context) => session.api.txn(context, request))
-    .catch((cause: unknown) => {
-      throw hasCode(cause, "leaseNotFound") ? new LeaseLost(`${description} was refused: its lease has ended`, { cause }) : cause;
-    });
+  const result = await sendTxn(session, request, { description, signal });
   if (result.succeeded) return result;
 
   // The responses are in the order of the conditions: the lock's key first, and the written key last.
@@ -164,7 +189,6 @@ export async function update(
       if (!(error instanceof RevisionConflict) || attempt >= UPDATE_ATTEMPTS_MAX) throw error;
     }
 
-    const delayMs = session.random.below(backoffMs(attempt, 1, UPDATE_PAUSE_MS_MAX));
-    await sleep(session.clock, delayMs, session.closing);
+    await pauseAfterConflict(session, attempt);
   }
 }

@@ -1,6 +1,6 @@
 import { utf8 } from "../../lib/base/index.ts";
-import { putRequest } from "../../store/etcd/api/index.ts";
-import { readers } from "../../store/etcd/checked/index.ts";
+import { putRequest } from "../etcd/api/index.ts";
+import { readers } from "../etcd/checked/index.ts";
 import { readCallOptions, readLockOptions } from "./arguments.ts";
 import { toEntry, write } from "./keys.ts";
 import { acquire, type Contender, lockQueueKeyRange, oldestKeyRequest, requireLease, toLock } from "./lock.ts";

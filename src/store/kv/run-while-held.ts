@@ -1,5 +1,5 @@
 import { utf8 } from "../../lib/base/index.ts";
-import { rangeRequest } from "../../store/etcd/api/index.ts";
+import { rangeRequest } from "../etcd/api/index.ts";
 import { LockLost } from "./errors.ts";
 import type { Contender } from "./lock.ts";
 import { AbortScope } from "./scope.ts";

@@ -1,17 +1,19 @@
 import { unlessAborted } from "../../lib/host/index.ts";
-import type { EtcdApi, KeyRange, WatchResponse, WatchSink } from "../../store/etcd/api/index.ts";
+import type { KeyRange, WatchResponse, WatchSink } from "../etcd/api/index.ts";
 import { isTransient } from "./errors.ts";
 import { WATCH_BUFFER_EVENTS_MAX } from "./limits.ts";
+import type { SessionApi } from "./prefixed-api.ts";
 
 /**
  * Opens one etcd watch stream, and yields its responses until it ends. A transient error ends it normally, so that the caller can open
  * another. If the reader falls behind, the stream is paused until the reader has consumed all buffered responses.
  */
 export async function* readWatchStream(
-  api: EtcdApi,
+  api: SessionApi,
   range: KeyRange,
   startRevision: number,
   signal: AbortSignal,
+  prevKv: boolean,
 ): AsyncGenerator<WatchResponse> {
   const buffer: WatchResponse[] = [];
   let bufferedEventCount = 0;
@@ -37,13 +39,19 @@ export async function* readWatchStream(
       wakeReader();
     },
   };
-  const stream = api.watch({}, sink);
+  let stream: ReturnType<SessionApi["watch"]>;
+  try {
+    stream = api.watch({}, sink);
+  } catch (error) {
+    if (isTransient(error)) return;
+    throw error;
+  }
 
   // Also close the stream on abort, because `finally` never runs if the reader has stopped iterating.
   const close = (): void => stream.close();
   signal.addEventListener("abort", close);
   try {
-    stream.create({ ...range, startRevision, progressNotify: true, filters: [], prevKv: false, watchId: 0n, fragment: false });
+    stream.create({ ...range, startRevision, progressNotify: true, filters: [], prevKv, watchId: 0n, fragment: false });
     for (;;) {
       signal.throwIfAborted();
       if (buffer.length > 0) {

@@ -24,7 +24,7 @@ export const PAGE_KEYS = 500;
  * compaction.
  */
 export const WATCH_BUFFER_EVENTS_MAX = 1_000;
-/** Maximum number of compare-and-set rounds of one `update`, and the longest random pause between two rounds. */
+/** Maximum number of compare-and-set rounds of one `update` or `transaction`, and the longest random pause between two rounds. */
 export const UPDATE_ATTEMPTS_MAX = 100;
 export const UPDATE_PAUSE_MS_MAX = 100;
 /**
@@ -42,3 +42,7 @@ export const RENEWALS_PER_TTL = 3;
 export const TTL_TRUSTED_FRACTION = 0.9;
 /** `close` waits this long for callbacks to return and leases to be revoked. Remaining leases expire by themselves. */
 export const CLOSE_MS_MAX = 2_000;
+/** By default a cache is stale if the store has not confirmed it for this long. That outlasts an election and a failover. */
+export const CACHE_STALE_MS = 10_000;
+export const CACHE_STALE_MS_MIN = 100;
+export const CACHE_CHECKS_PER_STALE_TIME = 4;

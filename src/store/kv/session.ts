@@ -1,16 +1,19 @@
-import type { Random } from "../../lib/base/index.ts";
+import type { Bytes, Random } from "../../lib/base/index.ts";
 import { type Clock, unlessAborted } from "../../lib/host/index.ts";
-import { type CallContext, type EtcdApi, EtcdError, GRPC, outcomeOf, RemoteError, UnproposedTimeout } from "../../store/etcd/api/index.ts";
+import { type CallContext, EtcdError, GRPC, outcomeOf, RemoteError, UnproposedTimeout } from "../etcd/api/index.ts";
 import { hasCode, isActionableStoreError, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.ts";
 import { ATTEMPT_MS_MAX, CALL_MS_MAX, CLOSE_MS_MAX, DEADLINE_MARGIN_MS, RETRY_PAUSE_MS } from "./limits.ts";
+import { type SessionApi, withKeyPrefix } from "./prefixed-api.ts";
 import { AbortScope, sleep } from "./scope.ts";
 
 export interface SessionOptions {
-  readonly api: EtcdApi;
+  readonly api: SessionApi;
   readonly clock: Clock;
   readonly random: Random;
   /** The clock that `api` uses for deadlines, if it differs from this session's. */
   readonly nowMs?: (() => number) | undefined;
+  /** Gets each wait that has a timeout, because a virtual clock moves only while somebody waits for it. */
+  readonly whileWaiting?: <T>(work: Promise<T>) => Promise<T>;
 }
 
 type Send<T> = (context: CallContext) => Promise<T>;
@@ -32,22 +35,34 @@ interface Call {
  * package, this is not tied to a lease.
  */
 export class Session {
-  readonly api: EtcdApi;
+  readonly api: SessionApi;
   readonly clock: Clock;
   readonly random: Random;
   readonly #nowMs: () => number;
   /** Aborting this scope cancels every call, including cleanup calls. */
-  readonly #allCalls = new AbortScope();
+  readonly #allCalls: AbortScope;
   /** Aborting this scope cancels every call except cleanup calls. */
-  readonly #ordinaryCalls = new AbortScope(this.#allCalls.signal);
-  readonly #cleanups = new Set<Promise<unknown>>();
-  readonly #startingWatches = new Set<Promise<unknown>>();
+  readonly #ordinaryCalls: AbortScope;
+  readonly #cleanups: Set<Promise<unknown>>;
+  readonly #startingWatches: Set<Promise<unknown>>;
+  readonly whileWaiting: NonNullable<SessionOptions["whileWaiting"]>;
 
-  constructor({ api, clock, random, nowMs }: SessionOptions) {
+  /** A session with a `parent` shares its lifetime. */
+  constructor({ api, clock, random, nowMs, whileWaiting = (work) => work }: SessionOptions, parent?: Session) {
+    this.#allCalls = parent ? parent.#allCalls : new AbortScope();
+    this.#ordinaryCalls = parent ? parent.#ordinaryCalls : new AbortScope(this.#allCalls.signal);
+    this.#cleanups = parent ? parent.#cleanups : new Set();
+    this.#startingWatches = parent ? parent.#startingWatches : new Set();
+    this.whileWaiting = whileWaiting;
     this.api = api;
     this.clock = clock;
     this.random = random;
     this.#nowMs = nowMs ?? (() => clock.monotonicMs());
+  }
+
+  withKeyPrefix(prefix: Bytes): Session {
+    const { clock, random, whileWaiting } = this;
+    return new Session({ api: withKeyPrefix(this.api, prefix), clock, random, nowMs: this.#nowMs, whileWaiting }, this);
   }
 
   /** Aborts when the handle begins to close, or its store fails. */
@@ -119,7 +134,8 @@ export class Session {
           // An attempt's own timeout says nothing about the cause, so it does not replace an earlier error.
           if (!hasCode(error, "contextDeadline")) lastError = error;
         }
-        await sleep(this.clock, RETRY_PAUSE_MS, scope.signal);
+        const pause = sleep(this.clock, RETRY_PAUSE_MS, scope.signal);
+        await (Number.isFinite(timeoutMs) ? this.whileWaiting(pause) : pause);
       }
     } finally {
       scope.detach();

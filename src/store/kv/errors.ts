@@ -1,4 +1,4 @@
-import { EtcdError, GRPC, RemoteError } from "../../store/etcd/api/index.ts";
+import { EtcdError, GRPC, RemoteError } from "../etcd/api/index.ts";
 import type { Entry } from "./types.ts";
 
 // Defines the errors that the client of the `trimast/kv` library (the handle) throws, and decides which errors of the
@@ -14,6 +14,11 @@ export class RevisionConflict extends Error {
     super(`"${key}" is ${state(current?.revision ?? 0)}, not ${state(expected)}: read it again, or use update()`);
     this.current = current;
   }
+}
+
+/** Others have changed the keys of a `transaction` in each of its attempts. Nothing was written. */
+export class TransactionConflict extends Error {
+  override readonly name = "TransactionConflict";
 }
 
 /** A write was sent but got no response. It may have been applied, or may still be. */

@@ -1,10 +1,10 @@
-import { EtcdError, etcdCodeOf, GRPC, type KeyRange, RemoteError, rangeRequest, type WatchEvent } from "../../store/etcd/api/index.ts";
+import { EtcdError, etcdCodeOf, GRPC, type KeyRange, RemoteError, rangeRequest, type WatchEvent } from "../etcd/api/index.ts";
 import { StoreClosed } from "./errors.ts";
 import { readRange, toEntry, toText } from "./keys.ts";
 import { RETRY_PAUSE_MS } from "./limits.ts";
 import { AbortScope, sleep } from "./scope.ts";
 import type { Session } from "./session.ts";
-import type { Change, Watch } from "./types.ts";
+import type { Change, Revision, Watch } from "./types.ts";
 import { readWatchStream } from "./watch-stream.ts";
 
 // Implements the watches of the `trimast/kv` client library as async iterators. A watch resumes after a lost connection without
@@ -16,10 +16,11 @@ export type Batches = AsyncGenerator<readonly Change[], void>;
 
 const CALL_WITHOUT_TIMEOUT = { description: "watch", timeoutMs: Number.POSITIVE_INFINITY } as const;
 
-function toChange({ type, kv }: WatchEvent, index: number, batch: readonly WatchEvent[]): Change {
+function toChange({ type, kv, prevKv }: WatchEvent, index: number, batch: readonly WatchEvent[]): Change {
   const endsRevision = batch[index + 1]?.kv.modRevision !== kv.modRevision;
-  if (type === "put") return { type, endsRevision, ...toEntry(kv) };
-  return { type, endsRevision, key: toText(kv.key), keyBytes: Buffer.from(kv.key), revision: kv.modRevision };
+  const previous = prevKv && { previous: toEntry(prevKv) };
+  if (type === "put") return { type, endsRevision, ...toEntry(kv), ...previous };
+  return { type, endsRevision, key: toText(kv.key), keyBytes: Buffer.from(kv.key), revision: kv.modRevision, ...previous };
 }
 
 async function readStateAsReset(session: Session, range: KeyRange, signal: AbortSignal): Promise<Change> {
@@ -36,13 +37,15 @@ function toCancelError(reason: string): Error {
  * Yields the changes after a revision, reopening the stream as needed. It ends only by throwing the signal's reason or a
  * permanent error from the store.
  */
-export async function* followChanges(session: Session, range: KeyRange, after: number, signal: AbortSignal): Batches {
+export async function* followChanges(session: Session, range: KeyRange, after: number, signal: AbortSignal, withPrevious = false): Batches {
   let lastRevision = after;
   for (;;) {
     signal.throwIfAborted();
     let isCompacted = false;
-    for await (const response of readWatchStream(session.api, range, lastRevision + 1, signal)) {
-      isCompacted = response.compactRevision > 0;
+    for await (const response of readWatchStream(session.api, range, lastRevision + 1, signal, withPrevious)) {
+      // A compaction can remove a previous value and keep its change. Without that value the change would look like a creation.
+      const lacksPrevious = ({ type, kv, prevKv }: WatchEvent): boolean => prevKv === undefined && (type === "delete" || kv.version > 1);
+      isCompacted = response.compactRevision > 0 || (withPrevious && response.events.some(lacksPrevious));
       if (isCompacted) break;
       if (response.canceled && response.cancelReason !== "") throw toCancelError(response.cancelReason);
       if (response.canceled) break;
@@ -70,6 +73,7 @@ interface WatchStartOptions {
   readonly initial: boolean;
   /** The revision after which to begin. It defaults to the current one. */
   readonly after: number | undefined;
+  readonly previous?: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -106,7 +110,7 @@ export function openWatch<T>(
   async function* batches(): Batches {
     const { afterRevision, initialReset } = await starting;
     if (initialReset !== undefined) yield [initialReset];
-    yield* followChanges(session, range, afterRevision, scope.signal);
+    yield* followChanges(session, range, afterRevision, scope.signal, start.previous);
   }
 
   async function* read(): AsyncGenerator<T, void> {
@@ -152,4 +156,9 @@ function toWatch<T>(items: AsyncGenerator<T, void>, starting: Promise<unknown>, 
 
 export async function* flattenBatches(batches: Batches): AsyncGenerator<Change> {
   for await (const batch of batches) yield* batch;
+}
+
+export async function* groupByRevision(batches: Batches): AsyncGenerator<Revision> {
+  for await (const batch of batches)
+    for (const [revision, changes] of Map.groupBy(batch, (change) => change.revision)) yield { revision, changes };
 }

@@ -1,7 +1,6 @@
-import { parseDuration } from "../../cluster/settings/index.ts";
-import type { Bytes } from "../../lib/base/index.ts";
-import { readers } from "../../store/etcd/checked/index.ts";
-import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.ts";
+import { type Bytes, toMilliseconds } from "../../lib/base/index.ts";
+import { readers } from "../etcd/checked/index.ts";
+import { CACHE_STALE_MS, CACHE_STALE_MS_MIN, LOCK_TTL_SECONDS, PAGE_KEYS, TTL_SECONDS_MAX } from "./limits.ts";
 
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Validator<T>` takes a value
 // and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError.
@@ -28,10 +27,20 @@ function atLeast(minimum: number): Validator<number> {
   };
 }
 
-/** Parses a duration string, such as "30s", and returns it in seconds. */
+export const readRevision = atLeast(0);
+
+/** Returns NaN for an invalid duration, so that the caller's error can name its own range. */
+function toMillisecondsOrNaN(value: unknown): number {
+  try {
+    return toMilliseconds(value);
+  } catch {
+    return Number.NaN;
+  }
+}
+
+/** Parses a duration, such as "30s" or 30_000, and returns it in seconds. */
 export const readTtl: Validator<number> = (value, path) => {
-  const ms = typeof value === "string" ? parseDuration(value) : undefined;
-  const seconds = (ms ?? 0) / 1000;
+  const seconds = toMillisecondsOrNaN(value) / 1000;
   const isValid = Number.isInteger(seconds) && seconds >= 1 && seconds <= TTL_SECONDS_MAX;
   return isValid ? seconds : throwTypeError(path, `whole seconds from "1s" to "${TTL_SECONDS_MAX / 3600}h"`, value);
 };
@@ -39,13 +48,22 @@ export const readTtl: Validator<number> = (value, path) => {
 // Each of the following constants validates the option of the same name.
 const signal = readSignal;
 const prefix = withDefault(requireBoolean, false);
-const ifRevision = optional(atLeast(0));
+const previous = withDefault(requireBoolean, false);
+const after = optional(readKey);
+const staleAfter = withDefault((value, path) => {
+  const ms = toMillisecondsOrNaN(value);
+  const isValid = ms >= CACHE_STALE_MS_MIN && ms <= TTL_SECONDS_MAX * 1000;
+  return isValid ? ms : throwTypeError(path, `a duration from "${CACHE_STALE_MS_MIN}ms" to "${TTL_SECONDS_MAX / 3600}h"`, value);
+}, CACHE_STALE_MS);
+const ifRevision = optional(readRevision);
 /** The caller passes a lock or a leadership, which is identified by its key and fencing token. */
 const ifHeld = optional((value, path) => {
   const { key, fence } = requireObject(value, path);
   return { key: readName(key, `${path}.key`), fence: atLeast(1)(fence, `${path}.fence`) };
 });
 const lease = optional((value, path) => readers.requireLeaseId(requireObject(value, path)["id"], `${path}.id`));
+
+export { lease as readLease };
 
 /**
  * Rejects conditions that are explicitly undefined. Otherwise `{ ifRevision: entry?.revision }` would become an
@@ -63,10 +81,19 @@ const rejectingUndefinedConditions =
   };
 
 export const readCallOptions = optionsObject({ signal });
-export const readListOptions = optionsObject({ limit: optional(atLeast(1)), signal });
-export const readPutOptions = rejectingUndefinedConditions(optionsObject({ ifRevision, ifHeld, lease, signal }));
+export const readListOptions = optionsObject({ limit: optional(atLeast(1)), after, signal });
+export const readPagesOptions = optionsObject({ size: withDefault(atLeast(1), PAGE_KEYS), after, signal });
+export const readCacheOptions = optionsObject({ staleAfter, signal });
+export const readTxnOptions = rejectingUndefinedConditions(optionsObject({ ifHeld, signal }));
+export const readPutOptions = rejectingUndefinedConditions(optionsObject({ ifRevision, ifHeld, lease, previous, signal }));
 export const readUpdateOptions = rejectingUndefinedConditions(optionsObject({ ifHeld, lease, signal }));
-export const readDeleteOptions = rejectingUndefinedConditions(optionsObject({ prefix, ifRevision, ifHeld, signal }));
+export const readDeleteOptions = rejectingUndefinedConditions(optionsObject({ prefix, ifRevision, ifHeld, previous, signal }));
 /** `initial` makes the watch report the existing keys first. `after` is the revision after which the watch starts. */
-export const readWatchOptions = optionsObject({ prefix, initial: withDefault(requireBoolean, false), after: optional(atLeast(0)), signal });
+export const readWatchOptions = optionsObject({
+  prefix,
+  initial: withDefault(requireBoolean, false),
+  after: optional(readRevision),
+  previous,
+  signal,
+});
 export const readLockOptions = optionsObject({ ttl: withDefault(readTtl, LOCK_TTL_SECONDS), signal });

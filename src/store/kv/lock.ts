@@ -1,5 +1,5 @@
 import { assertDefined, type Bytes, utf8 } from "../../lib/base/index.ts";
-import { putRequest, type RangeRequest, rangeRequest } from "../../store/etcd/api/index.ts";
+import { putRequest, type RangeRequest, rangeRequest } from "../etcd/api/index.ts";
 import { hasCode, LeaseLost, LockLost, messageOf } from "./errors.ts";
 import { getFirstKey, oneKey, revisionEquals, toEntry, withPrefix } from "./keys.ts";
 import { grantLease, type RenewingLease } from "./lease.ts";
