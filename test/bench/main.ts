@@ -101,6 +101,8 @@ async function main(): Promise<number> {
     lists: ["kube", "kube-apiserver"],
     applies: ["kube", "kube-apiserver"],
     "test-clusters": ["envtest", "etcd and kube-apiserver as envtest starts them"],
+    controller: ["controller-runtime", "controller-runtime"],
+    "kv-calls": ["etcd3", "npm's etcd3 on the same store"],
     rollout: ["kube", "Kubernetes with kwok"],
     containers: ["kubelet", "kubelet"],
     dashboard: ["no page", "itself without a page"],

@@ -66,6 +66,12 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   },
   startup: { what: "from start to the first put", needsH2load: false, own: startup },
   "test-clusters": { what: "a fresh cluster with 20 CRDs for each test", needsH2load: false, own: testClustersBench },
+  controller: {
+    what: "a controller's start, until it has reconciled each object",
+    needsH2load: false,
+    own: async (o) => (await import("./libraries.ts")).controllerBench(o),
+  },
+  "kv-calls": { what: "the calls of trimast/kv", needsH2load: false, own: async (o) => (await import("./libraries.ts")).kvCallsBench(o) },
   scheduler: { what: "pods bound a second, on many nodes", needsH2load: false, own: schedulerBench },
   hollow: { what: "hollow nodes that join, a deployment on them", needsH2load: false, own: hollowBench },
   dashboard: {

@@ -276,7 +276,7 @@ function addLife(program: Command, out: Out, done: Done): void {
   faultCommand(program, "start [names...]")
     .option("--all", "start all that are down")
     .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
-  faultCommand(program, "stop [names...]").action(async (names, flags) =>
+  faultCommand(program, "stop [masters...]").action(async (names, flags) =>
     done(await (await import("../verbs/stop.ts")).stop(names, flags, out)),
   );
   addClusterSelectionFlags(program.command("restart [names...]"))

@@ -42,8 +42,9 @@ export function checkOptions(table: keyof typeof OPTION_NAMES, path: string, opt
   if (!isRecord(options)) return new TypeError(`${path} must be an object`);
   const names = OPTION_NAMES[table];
   const unknownName = Object.keys(options).find((name) => !names.includes(name));
-  if (unknownName === undefined) return undefined;
-  return new TypeError(`${path} has no field "${unknownName}": its fields are ${names.join(", ")}`);
+  if (unknownName !== undefined) return new TypeError(`${path} has no field "${unknownName}": its fields are ${names.join(", ")}`);
+  const notNumber = Object.keys(options).find((name) => name.endsWith("Ms") && typeof (options[name] ?? 0) !== "number");
+  return notNumber === undefined ? undefined : new TypeError(`${path}.${notNumber} must be a number of milliseconds`);
 }
 
 export const checkDeleteOptions = (method: string, options: { readonly preconditions?: unknown }): Error | undefined =>

@@ -19,9 +19,11 @@ const SHARED_KEYWORDS = new Set(
   ),
 );
 /** These keywords constrain no value. */
-const ANNOTATIONS = new Set("$schema $id id $comment $defs examples deprecated readOnly writeOnly".split(" "));
-/** Kubernetes uses Go's regular expressions, which have no lookarounds and no backreferences. */
-const NOT_IN_GO = ["(?=", "(?!", "(?<=", "(?<!", "\\k<", "\\1"];
+const ANNOTATIONS = new Set(
+  "$schema $id id $comment $defs examples deprecated readOnly writeOnly contentEncoding contentMediaType".split(" "),
+);
+/** Kubernetes uses Go's regular expressions, which have no lookarounds, no backreferences and no \u escapes. */
+const NOT_IN_GO = ["(?=", "(?!", "(?<=", "(?<!", "\\k<", "\\u", ...[..."123456789"].map((digit) => `\\${digit}`)];
 const SCALAR_TYPES: readonly unknown[] = ["string", "integer", "number", "boolean"];
 const ANY_VALUE = { "x-kubernetes-preserve-unknown-fields": true };
 
@@ -70,8 +72,8 @@ const CONVERSIONS: Readonly<Record<string, Conversion>> = {
   exclusiveMinimum: (value, { minimum }) => (Number(minimum) > Number(value) ? {} : { minimum: value, exclusiveMinimum: true }),
   exclusiveMaximum: (value, { maximum }) => (Number(maximum) < Number(value) ? {} : { maximum: value, exclusiveMaximum: true }),
   pattern: (value, _, at) =>
-    NOT_IN_GO.some((text) => String(value).includes(text))
-      ? refuse(at, "a pattern with a lookaround or a backreference")
+    NOT_IN_GO.some((text) => String(value).replaceAll("\\\\", "").includes(text))
+      ? refuse(at, "a pattern with a lookaround, a backreference or a \\u escape")
       : { pattern: value },
   items: (value, _, at) => ({ items: convert(asSchema(value), { ...at, path: `${at.path}[]` }) }),
   uniqueItems: (value, { items }, at) => {

@@ -1,6 +1,7 @@
 import type { ApiObject, Resource } from "../api/index.ts";
 import { controllerOf, type Informer, InformerFactory, keyOf, type Lister } from "../client/index.ts";
 import type { Settings } from "./options.ts";
+import type { OwnWrites } from "./own-writes.ts";
 
 const nameOf = ({ group, version, resource }: Resource): string => `${group}/${version}/${resource}`;
 export const isSameResource = (a: Resource, b: Resource): boolean => nameOf(a) === nameOf(b);
@@ -24,7 +25,7 @@ export class Caches {
   }
 
   /** Enqueues all objects, and from then on those that a change concerns. Returns the function that ends this. */
-  subscribe(enqueue: (key: string) => void): () => void {
+  subscribe(enqueue: (key: string) => void, ownWrites: OwnWrites): () => void {
     const { resource, owns, watches } = this.#settings;
     const objects = this.listerOf(resource);
     const follow = (source: Resource, listKeys: (changed: ApiObject) => readonly string[]) => {
@@ -36,7 +37,15 @@ export class Caches {
       return this.#informerOf(source).addHandlers({ add: notify, delete: notify, update });
     };
     const removers = [
-      follow(resource, (changed) => [keyOf(changed)]),
+      this.#informerOf(resource).addHandlers({
+        add: (added) => enqueue(keyOf(added)),
+        update: (_, now) => ownWrites.observe(now, () => enqueue(keyOf(now))),
+        delete: (deleted) => {
+          ownWrites.forget(deleted);
+          // The worker finds no object, and forgets the key's failures and its timer.
+          enqueue(keyOf(deleted));
+        },
+      }),
       ...owns.map((owned) => follow(owned, (changed) => this.#listOwnerKeys(changed))),
       ...watches.map((watched) => follow(watched.resource, (changed) => watched.map(changed, objects).map(keyOf))),
     ];

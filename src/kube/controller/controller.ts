@@ -50,7 +50,7 @@ export function startController<T extends ApiObject, const W extends readonly Ap
     // The Lease is released only after the last reconciliation has returned.
     const finished = Promise.all([working, election?.stop()]);
     if (!(await resolvesWithin(finished, STOP_MS_MAX, client.clock)))
-      log.warn("a reconciliation ignores its signal; the Lease is left to expire");
+      log.warn("the Lease could not be released in time, and is left to expire");
     await Promise.all([caches.factory.stop(), events.stop()]);
     probes?.close();
   };

@@ -1,8 +1,10 @@
 import type { ApiObject, Resource } from "../api/index.ts";
-import { type EventRecorder, isNotFound, keyOf, type ResourceClient, type RestClient } from "../client/index.ts";
+import { type EventRecorder, isConflict, isNotFound, keyOf, type ResourceClient, type RestClient } from "../client/index.ts";
 import { apiVersionOf } from "../meta/index.ts";
 import { type Caches, isSameResource } from "./caches.ts";
+import { FIELD_MANAGER_LENGTH_MAX, STATUS_CONFLICTS_MAX } from "./limits.ts";
 import { readResult, type Settings } from "./options.ts";
+import type { OwnWrites } from "./own-writes.ts";
 import { StatusDraft } from "./status.ts";
 import type { Reconcile, ReconcileContext, ReconcileResult } from "./types.ts";
 
@@ -15,12 +17,15 @@ export interface Reconciliation {
   readonly signal: AbortSignal;
   /** This client sends nothing once `signal` has aborted. */
   readonly client: RestClient;
+  /** This one outlasts the timeout, so that a call that has timed out still gets its status written. */
+  readonly finishingClient: RestClient;
+  readonly ownWrites: OwnWrites;
 }
 type Result = ReturnType<typeof readResult>;
 type PartialObject = { readonly metadata?: Partial<ApiObject["metadata"]> };
 
-const clientFor = ({ client, settings }: Reconciliation, { metadata }: ApiObject): ResourceClient<ApiObject> =>
-  client.resource<ApiObject>(settings.resource, metadata.namespace);
+const clientFor = ({ finishingClient, settings }: Reconciliation, { metadata }: ApiObject): ResourceClient<ApiObject> =>
+  finishingClient.resource<ApiObject>(settings.resource, metadata.namespace);
 
 /** The version makes the patch fail if the list has changed, so that no other controller's finalizer is lost. */
 function writeFinalizers(run: Reconciliation, object: ApiObject, finalizers: readonly string[]): Promise<ApiObject> {
@@ -35,12 +40,14 @@ async function applyOwned(run: Reconciliation, owner: ApiObject, resource: Resou
   const { name = "", namespace = owner.metadata.namespace, ownerReferences = [] } = object.metadata ?? {};
   if (settings.resource.namespaced && namespace !== owner.metadata.namespace)
     throw new TypeError(`own: ${keyOf(owner)} cannot own an object in the namespace ${namespace}`);
+  // Each owner is a manager of its own. So an apply adds to another owner's reference, and the server refuses a second controller.
+  const fieldManager = `${settings.name}/${owner.metadata.name}`.slice(0, FIELD_MANAGER_LENGTH_MAX);
   // An owned object is deleted with its owner, so one that somebody else has created must not be taken.
   const existing = caches.listerOf(resource).named(resource.namespaced ? (namespace ?? "") : "", name);
   const isOurs = ({ metadata }: ApiObject): boolean =>
     metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid) === true ||
     (metadata.ownerReferences?.some(({ controller }) => controller) !== true &&
-      metadata.managedFields?.some(({ manager }) => manager === settings.name) === true);
+      metadata.managedFields?.some(({ manager }) => manager === fieldManager) === true);
   if (existing !== undefined && !isOurs(existing))
     throw new Error(`own: the ${resource.kind} ${keyOf(existing)} exists, and does not belong to this ${owner.kind}`);
 
@@ -48,8 +55,29 @@ async function applyOwned(run: Reconciliation, owner: ApiObject, resource: Resou
   const reference = { apiVersion, kind, name: owner.metadata.name, uid: owner.metadata.uid, controller: true, blockOwnerDeletion: true };
   const metadata = { ...object.metadata, ...(resource.namespaced && { namespace }), ownerReferences: [...ownerReferences, reference] };
   const manifest = { apiVersion: apiVersionOf(resource), kind: resource.kind, ...object, metadata };
-  const options = { fieldManager: settings.name, force: true, fieldValidation: "Strict" } as const;
+  const options = { fieldManager, force: true, fieldValidation: "Strict" } as const;
   return client.resource<ApiObject>(resource, namespace).patch(name, "apply", manifest, options);
+}
+
+/** The status of such a resource is known to have all fields that a draft adds. */
+const hasSchema = (resource: Resource): boolean => "schema" in resource;
+
+/** After a conflict the draft is applied to the newer object, because it may record something that the call has done only once. */
+async function writeStatus(run: Reconciliation, draft: StatusDraft, object: ApiObject): Promise<ApiObject> {
+  const { name: fieldManager, resource } = run.settings;
+  const objects = clientFor(run, object);
+  const options = { fieldManager, fieldValidation: hasSchema(resource) ? "Strict" : "Warn" } as const;
+  for (let current = object, conflicts = 0; ; conflicts++) {
+    const changed = { ...current, status: draft.applyTo(current) };
+    if (changed.status === undefined) return current;
+    try {
+      return await run.ownWrites.track(current, objects.updateStatus(changed, options));
+    } catch (error) {
+      if (!isConflict(error) || conflicts >= STATUS_CONFLICTS_MAX) throw error;
+      current = await objects.get(object.metadata.name);
+      if (current.metadata.uid !== object.metadata.uid) throw error;
+    }
+  }
 }
 
 /** Calls the user's function, and writes the status that it has set. Returns the object as it is afterwards. */
@@ -66,24 +94,19 @@ async function call(run: Reconciliation, reconcile: Reconcile<ApiObject>, object
     setCondition: (condition) => draft.setCondition(condition, client.clock.wallMs()),
     event: (type, reason, message) => events.event(object, type, reason, message),
   };
-  const writeStatus = async (hasSucceeded: boolean): Promise<ApiObject> => {
-    const status = draft.finish(hasSucceeded);
-    if (status === undefined) return object;
-    const changed = { ...object, status };
-    return clientFor(run, object).updateStatus(changed, { fieldManager: settings.name });
-  };
-
   let result: ReconcileResult | undefined;
   try {
     result = (await reconcile(object, context)) ?? undefined;
   } catch (error) {
     // The user's error is the one to report, and the retry writes the status again.
-    await writeStatus(false).catch(() => {});
+    await writeStatus(run, draft, object).catch(() => {});
     throw error;
   }
-  // An arrow function may return the result of its last call, such as the object that it applied.
-  const requeueAfter = result?.requeueAfter;
-  return [readResult({ requeueAfter }, "reconcile: the result"), await writeStatus(true)];
+  if (hasSchema(settings.resource) && !draft.isEmpty) draft.set({ observedGeneration: object.metadata.generation });
+  const written = await writeStatus(run, draft, object);
+  // Only this field is read, because an arrow function may return the object that it applied. A computed time may lie in the past.
+  const requeueAfter = typeof result?.requeueAfter === "number" ? Math.max(0, result.requeueAfter) : result?.requeueAfter;
+  return [readResult({ requeueAfter }, "reconcile: the result"), written];
 }
 
 /** Returns the time after which the object is to be reconciled again, if any. */
@@ -99,7 +122,7 @@ export async function reconcileObject(run: Reconciliation, cached: ApiObject): P
   if (finalize === undefined || !finalizers.includes(finalizer)) return undefined;
   const [{ requeueAfter }, object] = await call(run, finalize, cached);
   if (requeueAfter !== undefined) return requeueAfter;
-  const others = finalizers.filter((other) => other !== finalizer);
+  const others = (object.metadata.finalizers ?? []).filter((other) => other !== finalizer);
   await writeFinalizers(run, object, others).catch((error: unknown) => (isNotFound(error) ? undefined : Promise.reject(error)));
   return undefined;
 }

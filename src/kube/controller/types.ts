@@ -22,7 +22,7 @@ export interface ReconcileContext<T extends ApiObject> {
   own<R extends TypedResource<ApiObject>>(resource: R, object: Input<R["~type"]>): Promise<R["~type"]>;
   /** Returns the cache of the controller's resource, or of one in `owns` or `watches`. Its objects are frozen, and may be outdated. */
   cache<R extends TypedResource<ApiObject>>(resource: R): Lister<R["~type"]>;
-  /** Replaces these fields of the status. It is written once after the call, also after a failed one, and only if it has changed. */
+  /** Replaces these fields of the status. That is written once after the call, also after a failed one, and only if it has changed. */
   setStatus(fields: T extends { readonly status?: infer Status } ? Partial<Status> : never): void;
   /** Sets a condition of the status, with the object's generation and the time at which its status last changed. */
   setCondition(condition: ConditionInput): void;

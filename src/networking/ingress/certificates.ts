@@ -30,7 +30,7 @@ export class Certificates {
       this.#secrets = this.#informers.of<Secret>(RESOURCES.secrets, { fieldSelector: TLS_SECRET_SELECTOR });
       this.#secrets.addHandlers({ add: this.#changed, update: this.#changed, delete: this.#changed });
     }
-    await this.#secrets.synced();
+    await this.#secrets.syncedOrStopped();
   }
   close(): void {
     this.#named?.close();

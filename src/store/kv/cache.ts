@@ -73,9 +73,13 @@ class PrefixCache implements KvCache {
     const known = this.#revision;
     // `#reach` may have found that these changes cancel each other out.
     for (const change of changes.filter(({ revision }) => revision > known)) {
-      if (change.type === "reset") this.#entries.clear();
-      if (change.type === "delete") this.#entries.delete(latin1(change.keyBytes));
-      else for (const entry of change.type === "reset" ? change.entries : [change]) this.#entries.set(latin1(entry.keyBytes), entry);
+      if (change.type === "reset") {
+        this.#entries.clear();
+        for (const entry of change.entries) this.#entries.set(latin1(entry.keyBytes), entry);
+      } else if (change.type === "put") {
+        const { type: _type, endsRevision: _endsRevision, ...entry } = change;
+        this.#entries.set(latin1(entry.keyBytes), entry);
+      } else this.#entries.delete(latin1(change.keyBytes));
       this.#revision = change.revision;
       this.#sorted = undefined;
     }

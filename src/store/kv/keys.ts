@@ -87,7 +87,7 @@ export function rangeAfter(range: KeyRange, key: Bytes | undefined): KeyRange {
 export async function* readPages(
   session: Session,
   range: KeyRange,
-  size: number,
+  size: number | "growing",
   readOptions: ReadOptions,
 ): AsyncGenerator<Snapshot, void> {
   let { limit: remaining = Number.POSITIVE_INFINITY } = readOptions;

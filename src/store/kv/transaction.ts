@@ -10,7 +10,7 @@ import { runTxn } from "./txn.ts";
 import type { Entry, Transaction } from "./types.ts";
 
 // Implements `transaction` of the handle. It has the isolation that etcd's STM calls SerializableSnapshot: all reads are of one revision,
-// and the writes are applied only if no key that was read or written has changed since.
+// and the writes are applied only if no key that was read has changed since, and no key that is written has been put since.
 
 const readPutOptions = readers.optionsObject({ lease: readLease });
 
@@ -87,6 +87,8 @@ export async function runTransaction<T>(
   conditions: Conditions,
 ): Promise<T> {
   for (let count = 1; count <= UPDATE_ATTEMPTS_MAX; count++) {
+    conditions.signal?.throwIfAborted();
+    session.closing.throwIfAborted();
     const attempt = new Attempt(session, conditions.signal);
     try {
       const result = await Promise.try(work, attempt.handle).finally(() => attempt.end());

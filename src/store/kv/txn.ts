@@ -49,7 +49,10 @@ const readOperation: Validator<RequestOp> = (input, path) => {
 const operations = withDefault(listOf(readOperation), []);
 const readFields = optionsObject({ if: withDefault(listOf(readCondition), []), success: operations, failure: operations });
 export const readTxn: Validator<TxnRequest> = (input, path) => {
-  const { if: compare, success, failure } = readFields(requireObject(input, path), path);
+  const fields = requireObject(input, path);
+  // Conditions that are undefined by mistake must not become an unconditional write.
+  if ("if" in fields && fields["if"] === undefined) throwTypeError(`${path}.if`, "a list of conditions", undefined);
+  const { if: compare, success, failure } = readFields(fields, path);
   return { kind: "txn", compare, success, failure };
 };
 

@@ -56,15 +56,16 @@ test("waiting for a cache ends with its signal", async () => {
 test("an unknown option is refused", async () => {
   const client = connect();
   const maps = client.resource(RESOURCES.configMaps, "default");
+  const misspelt: object = { labelselector: "a" };
   for (const call of [
-    () => maps.list({ labelselector: "a" }),
-    () => maps.watch({ labelselector: "a" }),
-    () => maps.get("a", { labelselector: "a" }),
-    () => new InformerFactory({ client }).of(RESOURCES.pods, { labelselector: "a" }),
-    () => new InformerFactory({ client, labelselector: "a" }),
-    () => new WorkQueue({ labelselector: "a" }),
+    () => maps.list(misspelt),
+    () => maps.watch(misspelt),
+    () => maps.get("a", misspelt),
+    () => new InformerFactory({ client }).of(RESOURCES.pods, misspelt),
+    () => new InformerFactory({ client, ...misspelt }),
+    () => new WorkQueue(misspelt),
   ])
-    await expect(Promise.try(call)).rejects.toThrow('has no field "labelselector"');
+    await expect(Promise.try<unknown, []>(call)).rejects.toThrow('has no field "labelselector"');
 });
 
 test("a fenced client sends no write to a server that is not Trimast", async () => {

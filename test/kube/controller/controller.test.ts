@@ -1,15 +1,19 @@
 import { expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
 import {
+  type ApiObject,
+  type ControllerOptions,
   createNodeLog,
   defineResource,
   definitionOf,
   isNotFound,
   RESOURCES,
+  type ReconcileContext,
   RestClient,
   startController,
+  type Transport,
 } from "../../../src/library/entries/client.ts";
-import { startCluster } from "../../../src/testing/cluster/index.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
 
 const THINGS = defineResource({
   group: "example.com",
@@ -19,21 +23,31 @@ const THINGS = defineResource({
   status: z.object({ seen: z.string() }),
 });
 
+type Thing = (typeof THINGS)["~type"];
+type Options = Partial<ControllerOptions<Thing>>;
+
 async function prepare({ loops = false, install = true, seed = 1 } = {}) {
   const cluster = await startCluster({ time: "virtual", loops, seed });
   onTestFinished(() => cluster.stop());
   if (install) await cluster.client.apply(definitionOf(THINGS));
   const lines: string[] = [];
   const log = createNodeLog({ level: "warn", write: (line) => lines.push(line) });
-  const start = (options: object) => {
-    const controller = startController({ name: "things", client: cluster.client, resource: THINGS, log, reconcile: () => {}, ...options });
+  const start = (options: Options) => {
+    const controller = startController<Thing, readonly ApiObject[]>({
+      name: "things",
+      client: cluster.client,
+      resource: THINGS,
+      log,
+      reconcile: () => {},
+      ...options,
+    });
     onTestFinished(() => Promise.all([controller.stop(), cluster.advance("1m")]).then(() => {}));
     return controller;
   };
   const [things, maps] = [cluster.client.resource(THINGS, "default"), cluster.client.resource(RESOURCES.configMaps, "default")];
   return { cluster, lines, start, things, maps, create: (name = "a") => things.create({ metadata: { name } }) };
 }
-const copyText = {
+const copyText: Options = {
   owns: [RESOURCES.configMaps],
   reconcile: async ({ metadata, spec }, { own, setStatus, setCondition, event }) => {
     await own(RESOURCES.configMaps, { metadata: { name: metadata.name }, data: spec });
@@ -88,7 +102,7 @@ test("a failure backs off and keeps its condition, and requeueAfter calls again"
   start({
     reconcile: (_, { setCondition }) => {
       times.push(cluster.now().getTime());
-      setCondition({ type: "Ready", status: false, reason: "Broken" });
+      setCondition({ type: "Ready", status: false, reason: "Broken", message: `attempt ${times.length}` });
       if (times.length <= 12) throw new Error("broken");
       return { requeueAfter: "1m" };
     },
@@ -124,9 +138,9 @@ test("the finalizer is stored before the first call, and keeps the object until 
 test("a watched resource reconciles the objects that it is mapped to", async () => {
   const { cluster, start, things, maps, create } = await prepare();
   start({
-    watches: [{ resource: RESOURCES.configMaps, map: ({ metadata }, all) => all.inNamespace(metadata.namespace) }],
+    watches: [{ resource: RESOURCES.configMaps, map: ({ metadata }, all) => all.inNamespace(metadata.namespace ?? "") }],
     reconcile: (_, { cache, setStatus }) =>
-      setStatus({ seen: cache(RESOURCES.configMaps).named("default", "shared")?.data.text ?? "none" }),
+      setStatus({ seen: cache(RESOURCES.configMaps).named("default", "shared")?.data?.["text"] ?? "none" }),
   });
   await create();
   await cluster.advance("5s");
@@ -141,9 +155,10 @@ test("after its timeout a call cannot write, and no second call for the object r
   const outcomes: string[] = [];
   start({
     timeout: "5s",
-    reconcile: async (_, { client, signal }) => {
+    reconcile: async (_, { client, signal, setStatus }) => {
       if (outcomes.push("called") > 1) return;
       await blocked.promise;
+      setStatus({ seen: "late" });
       const writing = client.resource(RESOURCES.configMaps, "default").create({ metadata: { name: "late" } });
       outcomes.push(await writing.then(String, (error) => `${signal.aborted} ${error.message}`));
     },
@@ -151,18 +166,59 @@ test("after its timeout a call cannot write, and no second call for the object r
   await create();
   await cluster.advance("5s");
   await things.patch("a", "merge", { spec: { text: "again" } });
-  await cluster.advance("20s");
+  await cluster.advance("5s");
   blocked.resolve();
   await cluster.advance("1s");
   expect(outcomes).toEqual(["called", "true the reconciliation took more than 5000 ms", "called"]);
+  expect((await things.get("a")).status).toMatchObject({ seen: "late", observedGeneration: 1 });
   await expect(maps.get("late")).rejects.toSatisfy(isNotFound);
 });
 
+test("a call that ignores its signal is abandoned, so that the replica can lead again, and records no event", async () => {
+  const { cluster, start, create, lines } = await prepare();
+  const contexts: ReconcileContext<Thing>[] = [];
+  start({
+    reconcile: (_, context) =>
+      contexts.push(context) === 1 ? new Promise(() => {}) : { requeueAfter: contexts.length === 2 ? -5 : undefined },
+  });
+  await create();
+  await cluster.advance("5s");
+  await cluster.client.resource(RESOURCES.leases, "default").patch("things", "merge", { spec: { holderIdentity: "other" } });
+  await cluster.advance("5s");
+  contexts[0]?.event("Normal", "Stale", "late");
+  await cluster.advance("1m");
+  expect([contexts.length, lines[0]]).toEqual([3, expect.stringContaining("is abandoned")]);
+  expect((await cluster.client.resource(RESOURCES.events, "default").list({ fieldSelector: "reason=Stale" })).items).toEqual([]);
+});
+
+test("two owners cannot take one object", async () => {
+  const { cluster, start, things, create } = await prepare();
+  await Promise.all([create("a"), create("b")]);
+  const reconcile: Options["reconcile"] & {} = async (_, { own, setStatus }) =>
+    setStatus({ seen: (await own(RESOURCES.configMaps, { metadata: { name: "one" } })).kind });
+  start({ owns: [RESOURCES.configMaps], reconcile });
+  await cluster.advance("5s");
+  expect((await things.list()).items.filter(({ status }) => status !== undefined)).toHaveLength(1);
+});
+
+test("a change that another controller makes to the finalizers during finalize is kept", async () => {
+  const { cluster, start, things } = await prepare();
+  const other = "example.com/other";
+  await things.create({ metadata: { name: "a", finalizers: [other, `${other}2`] } });
+  start({
+    finalize: async () => void (await things.patch("a", "merge", { metadata: { finalizers: [other, "things.example.com/cleanup"] } })),
+  });
+  await cluster.advance("5s");
+  await things.delete("a");
+  await cluster.advance("5s");
+  expect((await things.get("a")).metadata.finalizers).toEqual([other]);
+});
+
 /** Returns a client whose renewals of a Lease hang on demand, and whose timers can be stopped as by SIGSTOP. */
-function unreliableClient(cluster) {
+function unreliableClient(cluster: TestCluster) {
   const state = { hangs: false, isPaused: false, writes: [] as string[] };
   const { clock } = cluster.client;
-  const transport = {
+  const transport: Transport = {
     close: () => {},
     request: async ({ method, path, body, signal, stream, headers }) => {
       if (method !== "GET") state.writes.push(`${headers["trimast-fence"] ?? ""}${path}`);
@@ -174,17 +230,17 @@ function unreliableClient(cluster) {
         contentType: headers["content-type"],
         body: body && JSON.parse(Buffer.from(body).toString()),
       };
-      const chunks = stream ? await cluster.client.stream(request) : undefined;
-      const [status, text] = stream
+      const chunks = stream ? await cluster.client.stream(request as never) : undefined;
+      const [status, text]: [number, string] = stream
         ? [200, ""]
-        : await cluster.client.text(request).then(
-            (text) => [200, text],
-            (error) => [error.status.code, JSON.stringify(error.status)],
+        : await cluster.client.text(request as never).then(
+            (text): [number, string] => [200, text],
+            (error): [number, string] => [error.status.code, JSON.stringify(error.status)],
           );
-      return { status, header: () => undefined, bytes: async () => Buffer.from(text), chunks: () => chunks };
+      return { status, header: () => undefined, bytes: async () => Buffer.from(text), chunks: () => chunks as never };
     },
   };
-  const pausable = { ...clock, after: (ms, run) => clock.after(ms, () => state.isPaused || run()) };
+  const pausable = { ...clock, after: (ms: number, run: () => void) => clock.after(ms, () => state.isPaused || run()) };
   return { state, client: new RestClient({ transport, clock: pausable, userAgent: "test" }) };
 }
 
@@ -215,7 +271,7 @@ test("a leader whose timers have not run checks the clock before a write, and us
   const { state, client } = unreliableClient(cluster);
   const resumed = Promise.withResolvers<void>();
   let refusal = "";
-  const reconcile = async (_, { own }) => {
+  const reconcile: Options["reconcile"] & {} = async (_, { own }) => {
     await resumed.promise;
     await own(RESOURCES.configMaps, { metadata: { name: "stale" } }).catch((error) => (refusal = error.message));
   };
@@ -309,5 +365,5 @@ test("wrong options are refused by name", async () => {
     "cannot own a Namespace": { owns: [RESOURCES.namespaces] },
     "options.listen": { listen: "8080" },
   };
-  for (const [message, options] of Object.entries(cases)) expect(() => start(options)).toThrow(message);
+  for (const [message, options] of Object.entries(cases)) expect(() => start(options as Options)).toThrow(message);
 });

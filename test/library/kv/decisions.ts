@@ -7,7 +7,9 @@ import {
   type KvApi,
   LeaseLost,
   LockLost,
+  type Revision,
   RevisionConflict,
+  type TxnCondition,
   type Watch,
 } from "../../../src/library/entries/kv.ts";
 import { until } from "../../kit/until.ts";
@@ -64,20 +66,20 @@ export const DECISIONS: Readonly<Record<string, Row>> = {
     await kv.put(`${n}b`, "3");
     const { revision, previous } = await kv.delete(n, { prefix: true, previous: true });
     expect(previous.map(({ text }) => text)).toEqual(["2", "3"]);
-    const seen = [];
+    const seen: Revision[] = [];
     while (seen.length < 4) seen.push((await revisions.next()).value);
-    expect(seen.map(({ changes }) => changes.map((change) => change.previous?.text))).toEqual([
+    expect(seen.map(({ changes }) => changes.map((change) => ("previous" in change ? change.previous?.text : undefined)))).toEqual([
       [undefined],
       ["1"],
       [undefined],
       ["2", "3"],
     ]);
-    expect(seen[3].revision).toBe(revision);
+    expect(seen[3]?.revision).toBe(revision);
   },
   "txn.go: all conditions choose one branch, and a lost lock runs neither": async (kv, n) => {
     const [a, b] = [`${n}a`, `${n}b`];
     const revision = await kv.put(a, "1");
-    const holds = async (...conditions) => (await kv.txn({ if: conditions })).succeeded;
+    const holds = async (...conditions: TxnCondition[]) => (await kv.txn({ if: conditions })).succeeded;
     expect(await holds({ key: a, revision }, { key: a, value: "1" }, { key: a, exists: true }, { key: b, exists: false })).toBe(true);
     for (const wrong of [
       { key: a, revision: 0 },
@@ -86,7 +88,7 @@ export const DECISIONS: Readonly<Record<string, Row>> = {
       { key: b, exists: true },
     ])
       expect(await holds({ key: a, revision }, wrong)).toBe(false);
-    await expect(holds({ key: a, revision: undefined })).rejects.toThrow("exactly one of");
+    await expect(holds({ key: a, revision: undefined as never })).rejects.toThrow("exactly one of");
 
     const lock = await kv.lock(`${n}lock`);
     const swap = {
@@ -115,7 +117,7 @@ export const DECISIONS: Readonly<Record<string, Row>> = {
     const seen: string[] = [];
     const result = await kv.transaction(async (transaction) => {
       const first = await transaction.get(a);
-      if (rivals.length > 0) await kv.txn({ success: rivals.shift() });
+      if (rivals.length > 0) await kv.txn({ success: rivals.shift() ?? [] });
       seen.push(`${first?.text} ${(await transaction.get(b))?.text}`);
       transaction.put(c, "mine");
       transaction.delete(b);
@@ -140,6 +142,9 @@ export const DECISIONS: Readonly<Record<string, Row>> = {
       ["a"],
       [`${n}in/a`, `${n}out`],
     ]);
+    const { results } = await inner.txn({ if: [{ key: "a", exists: false }], failure: [{ get: "a" }] });
+    expect(results.flat().map(({ key }) => key)).toEqual(["a"]);
+    await expect(inner.txn({ if: undefined as never })).rejects.toThrow("a list of conditions");
     expect(() => kv.namespace("")).toThrow(TypeError);
   },
   "cache: it reaches the revision of any write, also of one to another prefix": async (kv, n) => {

@@ -33,7 +33,7 @@ test.each([
 ])("a cache whose watch is behind does not take %s for no change", async (_, change) => {
   await using kv = await open();
   await kv.put("a/1", "old");
-  const deaf = new Proxy(kv.api, { get: (api, name) => (name === "watch" ? () => ({ create() {}, close() {} }) : api[name]) });
+  const deaf = new Proxy(kv.api, { get: (api, name) => (name === "watch" ? () => ({ create() {}, close() {} }) : Reflect.get(api, name)) });
   const link = new FaultyLink(deaf, fastClock());
   using cache = await link.kv.cache("a/");
   await change(kv);

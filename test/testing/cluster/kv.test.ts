@@ -38,7 +38,7 @@ test("transactions and a cache keep a bank's total while leaders die", async () 
         for (const [key, amount] of [
           [from % 3, -7],
           [(from + 1) % 3, 7],
-        ])
+        ] as const)
           transaction.put(String(key), String(Number((await transaction.get(String(key)))?.text) + amount));
       })
       .then(

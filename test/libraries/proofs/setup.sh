@@ -1,0 +1,1 @@
+node examples/controller.mjs --install
