@@ -25,7 +25,7 @@ import {
   type WithHeader,
 } from "../etcd/api/index.ts";
 import { hasCode, LeaseLost, LockLost, RevisionConflict } from "./errors.ts";
-import { PAGE_KEYS, UPDATE_ATTEMPTS_MAX, UPDATE_PAUSE_MS_MAX } from "./limits.ts";
+import { PAGE_BYTES, PAGE_KEYS, PAGE_KEYS_MAX, UPDATE_ATTEMPTS_MAX, UPDATE_PAUSE_MS_MAX } from "./limits.ts";
 import { sleep } from "./scope.ts";
 import type { Session } from "./session.ts";
 import type { Entry, Hold } from "./types.ts";
@@ -83,6 +83,12 @@ export function rangeAfter(range: KeyRange, key: Bytes | undefined): KeyRange {
   return key === undefined || Buffer.compare(key, range.key) < 0 ? range : { ...range, key: Buffer.concat([key, ZERO_BYTE]) };
 }
 
+/** The store counts all remaining keys for each page, so a list of small values is quicker with fewer pages. */
+function chooseNextPageKeys(page: readonly KeyValue[]): number {
+  const largestBytes = page.reduce((bytes, { key, value }) => Math.max(bytes, key.length + value.length), 1);
+  return Math.max(PAGE_KEYS, Math.min(PAGE_KEYS_MAX, Math.floor(PAGE_BYTES / largestBytes)));
+}
+
 /** Yields pages of one revision, and at least one. Throws if that revision is compacted meanwhile. */
 export async function* readPages(
   session: Session,
@@ -92,13 +98,15 @@ export async function* readPages(
 ): AsyncGenerator<Snapshot, void> {
   let { limit: remaining = Number.POSITIVE_INFINITY } = readOptions;
   let revision = LATEST_REVISION;
+  let pageKeys = size === "growing" ? PAGE_KEYS : size;
   for (let rest = range; ;) {
-    const request = rangeRequest({ ...rest, revision, limit: Math.min(size, remaining) });
+    const request = rangeRequest({ ...rest, revision, limit: Math.min(pageKeys, remaining) });
     const page = await session.retry(readOptions, (context) => session.api.range(context, request));
     if (revision === LATEST_REVISION) revision = page.header.revision;
     yield { entries: page.kvs.map(toEntry), revision };
     remaining -= page.kvs.length;
     if (!page.more || remaining <= 0) return;
+    if (size === "growing") pageKeys = chooseNextPageKeys(page.kvs);
     rest = rangeAfter(range, assertDefined(page.kvs.at(-1), "the last key of a page that is not the final page").key);
   }
 }
@@ -107,7 +115,7 @@ export async function* readPages(
 export async function readRange(session: Session, range: KeyRange, readOptions: ReadOptions): Promise<Snapshot> {
   for (;;) {
     try {
-      const pages = await Array.fromAsync(readPages(session, range, PAGE_KEYS, readOptions));
+      const pages = await Array.fromAsync(readPages(session, range, "growing", readOptions));
       return { entries: pages.flatMap(({ entries }) => entries), revision: assertDefined(pages[0], "the first page").revision };
     } catch (error) {
       if (!hasCode(error, "compacted")) throw error;

@@ -17,8 +17,10 @@ export const ATTEMPT_MS_MAX = 5_000;
  */
 export const DEADLINE_MARGIN_MS = 500;
 export const RETRY_PAUSE_MS = 100;
-/** The number of keys in one page of a list. */
+/** The number of keys in the first page of a list. Later pages have more, if that many of the largest so far fit into PAGE_BYTES. */
 export const PAGE_KEYS = 500;
+export const PAGE_KEYS_MAX = 10_000;
+export const PAGE_BYTES = 2 * 1024 * 1024;
 /**
  * A watch buffers this many changes for a slow reader before its stream is paused. The store then keeps them, until a
  * compaction.
