@@ -66,6 +66,7 @@ jobs:
           - npm run chaos -- examples
           - npm run chaos -- planned
           - npm run chaos -- resizes
+          - npm run chaos -- restores
           - npm run chaos -- ranges --minutes 5
           - npm run chaos -- writes --minutes 10
           - npm run chaos -- nodes

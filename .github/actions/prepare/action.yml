@@ -7,6 +7,13 @@ runs:
       with:
         node-version: 26
         cache: npm
+    - uses: actions/setup-python@v5
+      with:
+        python-version: "3.15"
+    - uses: actions/setup-go@v5
+      with:
+        go-version: "1.27"
+        cache: false
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none

@@ -71,16 +71,16 @@ export class Session {
   }
 
   /** Retries a read or a lease call. These write no key, and are harmless if they are applied twice. */
-  async retry<T>(call: Call, send: Send<T>): Promise<T> {
-    return this.#retryLoop(call, (signal) => this.#attempt(send, signal, call.attemptTimeoutMs ?? ATTEMPT_MS_MAX));
+  retry<T>(call: Call, send: Send<T>): Promise<T> {
+    return this.#retryLoop(call, call.attemptTimeoutMs ?? ATTEMPT_MS_MAX, (signal, endMs) => this.#send(send, signal, endMs));
   }
 
   /** Retries an idempotent write. On timeout it throws `OutcomeUnknown` if an attempt may have been applied, or else `StoreUnavailable`. */
   async retryIdempotentWrite<T>(call: Call, send: Send<T>): Promise<T> {
     let mayBeApplied = false;
     try {
-      return await this.#retryLoop(call, (signal) =>
-        this.#attempt(send, signal, ATTEMPT_MS_MAX, DEADLINE_MARGIN_MS).catch((error: unknown) => {
+      return await this.#retryLoop(call, ATTEMPT_MS_MAX, (signal, endMs) =>
+        this.#send(send, signal, endMs - DEADLINE_MARGIN_MS).catch((error: unknown) => {
           if (isOutcomeUnknown(error, signal)) mayBeApplied = true;
           throw error;
         }),
@@ -91,20 +91,18 @@ export class Session {
   }
 
   /** Sends a write that must not be applied twice. It is retried only if the previous attempt was certainly not applied. */
-  async write<T>(call: Pick<Call, "description" | "signal">, send: Send<T>): Promise<T> {
-    const deadlineMs = this.clock.monotonicMs() + CALL_MS_MAX;
+  write<T>(call: Pick<Call, "description" | "signal">, send: Send<T>): Promise<T> {
     let unproposed: UnproposedTimeout | undefined;
-    return this.#retryLoop(call, async (signal) => {
+    return this.#retryLoop(call, Number.POSITIVE_INFINITY, async (signal, endMs) => {
       // Wait for watches that are still starting, so that they see this write.
       if (this.#startingWatches.size > 0) await unlessAborted(Promise.allSettled(this.#startingWatches), signal);
       signal.throwIfAborted();
 
       // Nothing has been written so far. With too little time left for a response, sending would only make the outcome unknown.
-      const remainingMs = deadlineMs - this.clock.monotonicMs();
-      if (remainingMs <= DEADLINE_MARGIN_MS) throw new EtcdError("contextDeadline");
+      if (endMs - this.clock.monotonicMs() <= DEADLINE_MARGIN_MS) throw new EtcdError("contextDeadline");
 
       try {
-        return await this.#attempt(send, signal, remainingMs, DEADLINE_MARGIN_MS);
+        return await this.#send(send, signal, endMs - DEADLINE_MARGIN_MS);
       } catch (error) {
         // The caller needs to see errors such as a full or corrupt store unchanged, to fix their cause.
         if (isActionableStoreError(error)) throw error;
@@ -114,43 +112,50 @@ export class Session {
     });
   }
 
-  /** Repeats `attempt` after transient errors. Fails with `StoreUnavailable` when the call's timeout has passed. */
+  /**
+   * Repeats `attempt` after transient errors. Fails with `StoreUnavailable` when the call's timeout has passed. Each step has one signal
+   * and one timer for both timeouts, because creating them is most of what the handle adds to a small call.
+   */
   async #retryLoop<T>(
     { description, signal, timeoutMs = CALL_MS_MAX, continuesWhileClosing }: Call,
-    attempt: (signal: AbortSignal) => Promise<T>,
+    attemptTimeoutMs: number,
+    attempt: (signal: AbortSignal, endMs: number) => Promise<T>,
   ): Promise<T> {
-    const scope = new AbortScope(signal, continuesWhileClosing ? this.#allCalls.signal : this.closing);
+    const callEndMs = this.clock.monotonicMs() + timeoutMs;
     let lastError: unknown;
-    if (Number.isFinite(timeoutMs))
-      scope.abortAfter(this.clock, timeoutMs, () => new StoreUnavailable(description, lastError ?? new EtcdError("timeout")));
-
-    try {
-      for (;;) {
+    const unavailable = (): Error => new StoreUnavailable(description, lastError ?? new EtcdError("timeout"));
+    const step = async <R>(stepTimeoutMs: number, work: (signal: AbortSignal, endMs: number) => Promise<R>): Promise<R> => {
+      const nowMs = this.clock.monotonicMs();
+      const remainingMs = callEndMs - nowMs;
+      const scope = new AbortScope(signal, continuesWhileClosing ? this.#allCalls.signal : this.closing);
+      if (remainingMs <= 0) scope.abort(scope.signal.reason ?? unavailable());
+      else if (stepTimeoutMs < remainingMs) scope.abortAfter(this.clock, stepTimeoutMs, () => new EtcdError("contextDeadline"));
+      else if (Number.isFinite(remainingMs)) scope.abortAfter(this.clock, remainingMs, unavailable);
+      try {
         scope.signal.throwIfAborted();
-        try {
-          return await attempt(scope.signal);
-        } catch (error) {
-          if (!isTransient(error)) throw error;
-          // An attempt's own timeout says nothing about the cause, so it does not replace an earlier error.
-          if (!hasCode(error, "contextDeadline")) lastError = error;
-        }
-        const pause = sleep(this.clock, RETRY_PAUSE_MS, scope.signal);
-        await (Number.isFinite(timeoutMs) ? this.whileWaiting(pause) : pause);
+        return await work(scope.signal, nowMs + (Number.isFinite(stepTimeoutMs) ? stepTimeoutMs : remainingMs));
+      } finally {
+        scope.detach();
       }
-    } finally {
-      scope.detach();
+    };
+
+    for (;;) {
+      try {
+        return await step(attemptTimeoutMs, attempt);
+      } catch (error) {
+        if (!isTransient(error)) throw error;
+        // An attempt's own timeout says nothing about the cause, so it does not replace an earlier error.
+        if (!hasCode(error, "contextDeadline")) lastError = error;
+      }
+      const pause = step(Number.POSITIVE_INFINITY, (stepSignal) => sleep(this.clock, RETRY_PAUSE_MS, stepSignal));
+      await (Number.isFinite(timeoutMs) ? this.whileWaiting(pause) : pause);
     }
   }
 
-  /** Sends the call once. The store's deadline is `deadlineMarginMs` earlier than the timeout, so that its error can still arrive. */
-  async #attempt<T>(send: Send<T>, signal: AbortSignal, attemptTimeoutMs: number, deadlineMarginMs = 0): Promise<T> {
-    const scope = new AbortScope(signal).abortAfter(this.clock, attemptTimeoutMs, () => new EtcdError("contextDeadline"));
-    try {
-      const deadlineMonotonicMs = this.#nowMs() + attemptTimeoutMs - deadlineMarginMs;
-      return await unlessAborted(send({ signal: scope.signal, deadlineMonotonicMs }), scope.signal);
-    } finally {
-      scope.detach();
-    }
+  /** Sends the call once. `deadlineMs` is the store's deadline, as a time of this session's clock. */
+  #send<T>(send: Send<T>, signal: AbortSignal, deadlineMs: number): Promise<T> {
+    const deadlineMonotonicMs = this.#nowMs() + (deadlineMs - this.clock.monotonicMs());
+    return unlessAborted(Promise.try(send, { signal, deadlineMonotonicMs }), signal);
   }
 
   /** Holds writes back until a new watch has its first revision, so that `watch(k); put(k)` sees the put. */

@@ -14,7 +14,7 @@ test("a secret says what is wrong with it", async () => {
     ["ns/text", secret("certificate", "key")],
     ["ns/mixed", secret(certPem, other.keyPem)],
   ]);
-  const informer = { addHandlers: () => {}, synced: async () => {}, lister: secrets };
+  const informer = { addHandlers: () => {}, syncedOrStopped: async () => {}, lister: secrets };
   const certificates = new Certificates({ of: () => informer } as unknown as InformerFactory, () => {});
   expect(certificates.problem("ns/good")).toContain("there is no secret");
   await certificates.load();

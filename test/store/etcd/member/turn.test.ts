@@ -51,6 +51,7 @@ function openTurn(effects: object = {}) {
     lessor: { promote: record("promote"), demote: record("demote"), follow: record("follow") },
     watches: { changed: record("changed"), catchUp: record("catchUp") },
     checkpoints: { applied: record("checkpoints"), startIfDue: record("startIfDue") },
+    traces: { isTracing: false },
     counters: { turns: 0, proposalsApplied: 0, proposalsCommitted: 0 },
     sendSnapshot: record("snapshot"),
     contradicted: record("contradicted"),
