@@ -1421,6 +1421,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "operations/member-data": {
     may: [
       "control-plane/apiserver",
+      "kube/meta",
+      "kube/schema",
       "kube/meta/release",
       "lib/host/text",
       "operations/base",

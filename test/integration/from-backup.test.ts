@@ -1,12 +1,15 @@
 // A backup is the start of an independent cluster (`--from`), or takes a running cluster back (`snapshot restore --in-place`).
-import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
+import { join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { readStartRecord } from "../../src/cluster/directory/index.ts";
+import { RESTORE_REVISION_BUMP } from "../../src/cluster/limits/index.ts";
 import { portsOfCluster } from "../../src/cluster/processes/index.ts";
 import { SILENT } from "../../src/lib/host/index.ts";
 import { connectCluster, createNodeClock, createNodeRandom, InformerFactory, RESOURCES } from "../../src/library/entries/client.ts";
+import { undoInterruptedRestore } from "../../src/operations/restore/index.ts";
 import { startCluster } from "../../src/testing/cluster/index.ts";
 import { TestApi } from "../kit/api.ts";
 import { Workshop } from "../kit/command-line.ts";
@@ -17,13 +20,14 @@ import { until } from "../kit/until.ts";
 
 const UP = ["up", "--detach", "--no-context"] as const;
 const SECRETS = "/api/v1/namespaces/default/secrets";
+const NODES = "/api/v1/nodes";
 const encryption = (fill: number): string =>
   JSON.stringify({
     apiVersion: "apiserver.config.k8s.io/v1",
     kind: "EncryptionConfiguration",
     resources: [
       {
-        resources: ["secrets"],
+        resources: ["secrets", "nodes"],
         providers: [{ aesgcm: { keys: [{ name: "spring", secret: Buffer.alloc(32, fill).toString("base64") }] } }],
       },
     ],
@@ -51,6 +55,8 @@ describe("a backup of Kubernetes", () => {
     const shape = ["--masters", "1", "--roles", "store,apiserver", "--kubernetes", "1.36", "--config", "c.yaml"];
     await at.done(...UP, ...shape, "--ports", "auto", "--data-dir", "source");
     await createSecret("source", "saved");
+    const status = { addresses: [{ type: "InternalIP", address: "127.0.0.1" }] };
+    expect((await request("source", "POST", NODES, { metadata: { name: "saved" }, status })).json()).toMatchObject({ status });
     await at.done("snapshot", "save", "b.db", "--data-dir", "source");
     await at.done("down", "--data-dir", "source");
   });
@@ -68,6 +74,10 @@ describe("a backup of Kubernetes", () => {
       expect([code, stdout + stderr]).toEqual([0, expect.stringContaining("not carried over: auditPolicy")]);
       expect((await request("copy", "GET", `${SECRETS}/saved`)).json()).toMatchObject({ data: { word: btoa("saved") } });
       expect((await request("copy", "GET", "/version")).json()).toMatchObject({ minor: "36" });
+      const node = (await request("copy", "GET", `${NODES}/saved`)).json();
+      expect(node).toMatchObject({ kind: "Node" });
+      expect(node).not.toHaveProperty("status.addresses");
+      expect(await at.done("kv", "get", "/registry/minions/saved", "--data-dir", "copy")).toContain("k8s:enc:aesgcm");
       const trust = await until("the API publishes its CAs", async () => {
         const response = await request("copy", "GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication");
         return response.code === 200 && response.json();
@@ -88,6 +98,7 @@ describe("a backup of Kubernetes", () => {
   test("is decrypted for a test cluster", async () => {
     await using cluster = await startCluster({ from: at.path("b.db") });
     expect(await cluster.client.json({ method: "GET", path: `${SECRETS}/saved` })).toMatchObject({ data: { word: btoa("saved") } });
+    expect(await cluster.client.json({ method: "GET", path: `${NODES}/saved` })).not.toHaveProperty("status.addresses");
   });
 
   test("is refused by name without its key, and nothing is written", async () => {
@@ -120,7 +131,7 @@ describe("a backup of Kubernetes", () => {
     });
 
   test("takes a running cluster back, whose informers list again with the same kubeconfig", async () => {
-    await at.done(...UP, "--nodes", "1", "--data-dir", "source");
+    await at.done(...UP, "--nodes", "1", "--kubernetes", "1.37", "--data-dir", "source");
     const [{ spec }, kubeconfig] = [at.clusterFile("source"), at.read("source/kubeconfig")];
     const client = await connectCluster({ kubeconfig: at.path("source/kubeconfig") });
     const informers = new InformerFactory({ client, clock: createNodeClock(), random: createNodeRandom(), log: SILENT });
@@ -139,12 +150,14 @@ describe("a backup of Kubernetes", () => {
     try {
       await createSecret("source", "later");
       await seen("later,saved");
-      expect((await at.run(["snapshot", "restore", "b.db", "--in-place", "--data-dir", "source"])).stderr).toContain("TE0205");
+      const { stdout, stderr } = await at.run(["snapshot", "restore", "b.db", "--in-place", "--data-dir", "source"]);
+      expect(stdout + stderr).toMatch(/will serve Kubernetes 1.36, instead of 1.37[\s\S]*TE0205/);
       expect(await at.done(...inPlace("b.db", "source"))).toContain("before-restore-1");
       await seen("saved");
       expect([at.clusterFile("source").spec, at.read("source/kubeconfig")]).toEqual([spec, kubeconfig]);
       // The backup was saved before this node joined.
       expect((await request("source", "GET", "/api/v1/nodes/node-1")).code).toBe(200);
+      expect((await request("source", "GET", `${NODES}/saved`)).json()).toHaveProperty("status.addresses");
     } finally {
       informers.stop();
       client.close();
@@ -189,25 +202,46 @@ describe("a restore in place", () => {
     expect(await keys()).toBe("later,saved");
   });
 
-  test("can be repeated, also if undoing it was killed, and keeps data that can be put back", async () => {
-    await kv("put", "later", "yes");
-    await killAt(BEFORE_UNMARKING, inPlace("s.db", "store"));
-    await killAt("renameSync store/m1/before-restore.*/wal .*", inPlace("s.db", "store"));
-    const folder = /before-restore-\d+/.exec(await at.done(...inPlace("s.db", "store")))?.[0] ?? "";
-    expect(await keys()).toBe("saved");
-
-    // These are the manual's steps.
-    await at.done("down", "--data-dir", "store");
-    renameSync(at.path("store/m1"), at.path("m1-restored"));
-    renameSync(at.path("m1-restored", folder), at.path("store/m1"));
-    rmSync(at.path("store/started"), { recursive: true });
-    await at.done(...UP, "--data-dir", "store");
+  test("that was killed is named by status and verify, and undone by restart", async () => {
+    await killAt("renameSync .* store/m1/backend", inPlace("s.db", "store"));
+    for (const command of ["status", "verify"]) {
+      const { stdout, stderr } = await at.run([command, "--data-dir", "store"]);
+      expect(stdout + stderr).toMatch(/a restore in place did not finish[\s\S]*repeat it, or for the former data: trimast up/);
+      expect(stdout + stderr).not.toMatch(/data is gone|force-new-cluster|will fail/);
+    }
+    await at.done("restart", "--data-dir", "store");
     expect(await keys()).toBe("later,saved");
   });
 
-  test("begins above the revision of an earlier restore", async () => {
-    const raised = await revisionAfter(...inPlace("s.db", "store"), "--bump-revision", "900000000000000", "--mark-compacted");
-    expect(await revisionAfter(...inPlace("s.db", "store"))).toBeGreaterThan(raised);
+  test("keeps every former file if undoing it was killed too, and can be repeated", async () => {
+    const readFiles = (directory: string): Readonly<Record<string, string>> =>
+      Object.fromEntries(
+        readdirSync(directory, { recursive: true, withFileTypes: true })
+          .filter((entry) => entry.isFile())
+          .map(({ parentPath, name }) => [relative(directory, join(parentPath, name)), readFileSync(join(parentPath, name), "base64")]),
+      );
+    await killAt(BEFORE_UNMARKING, inPlace("s.db", "store"));
+    const formerFiles = readFiles(at.path("store/m1/before-restore-1"));
+    expect(Object.keys(formerFiles)).toContain("backend/CURRENT");
+    await killAt("renameSync store/m1/before-restore.*/wal .*", inPlace("s.db", "store"));
+    expect(await undoInterruptedRestore(at.path("store"))).toBe(true);
+    expect(readFiles(at.path("store/m1"))).toMatchObject(formerFiles);
+    await killAt(BEFORE_UNMARKING, inPlace("s.db", "store"));
+    await at.done(...inPlace("s.db", "store"));
+    expect(await keys()).toBe("saved");
+  });
+
+  test("is taken back by the manual's steps, and each restore begins above the revision of the last", async () => {
+    const manual = readFileSync(join(import.meta.dirname, "../../docs/operations/backup.md"), "utf8");
+    const steps = /The way back is another restore:\s+```sh\n([^`]+)\n```/.exec(manual)?.[1] ?? "";
+    const [save = [], restore = [], back = []] = steps.split("\n").map((line) => line.replace(/ +#.*/, "").split(" ").slice(1));
+    await at.done("snapshot", "save", "good.db", "--data-dir", "store");
+    await kv("put", "later", "yes");
+    await at.done(...save, "--data-dir", "store");
+    const raised = await revisionAfter(...restore, "--yes", "--data-dir", "store");
+    expect(await keys()).toBe("saved");
+    expect(await revisionAfter(...back, "--yes", "--data-dir", "store")).toBeGreaterThan(raised + RESTORE_REVISION_BUMP);
+    expect(await keys()).toBe("later,saved");
   });
 
   test("needs no user of the store, and neither does a test cluster's API", async () => {
@@ -229,6 +263,8 @@ describe("a restore in place", () => {
     at.write("bad.db", "no backup");
     expect((await at.run(inPlace("bad.db", "store"))).stderr).toContain("TE0601");
     expect((await at.run([...inPlace("s.db", "store"), "--masters", "3"])).stderr).toContain("--masters cannot be used with --in-place");
+    const bump = ["--bump-revision", "5", "--mark-compacted"];
+    expect((await at.run([...inPlace("s.db", "store"), ...bump])).stderr).toContain("--mark-compacted cannot be used with --in-place");
     expect((await at.run(["snapshot", "restore", "s.db", "--data-dir", "store"])).stderr).toContain("--in-place");
     expect(at.clusterFile("store").masters).toEqual(masters);
     await at.done("down", "--data-dir", "store");

@@ -54,6 +54,8 @@ test("volumes that are there are not overwritten, and those of another snapshot 
     stderr: expect.stringMatching(/TE0605 .*pvc-1 already exists[\s\S]*move .*node away/),
   });
   expect(at.read(`with/${CLAIMS}/pvc-1/base/orders`)).toBe("four\n");
+  const inPlace = await at.run(["snapshot", "restore", at.path("b.db"), "--in-place", "--yes", "--data-dir", at.path("d")]);
+  expect(inPlace.stderr).toMatch(/TE0605 [\s\S]*trimast down .*; then move/);
   // Snapshots of an idle cluster are equal, and the archive would belong to both.
   await at.done("kv", "put", "later", "1", "--data-dir", at.path("d"));
   await save(at.path("b.db"));

@@ -5,6 +5,7 @@ import { restoreInPlace } from "../../operations/lifecycle/index.ts";
 import type { InPlaceOptions, RestoredInPlace } from "../../operations/restore/index.ts";
 import { promptForConfirmation } from "../confirm.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { shellQuote } from "../hints.ts";
 import type { Out } from "../out.ts";
 import { resolveNonServiceDataDir } from "../resolve.ts";
 import { printStartEvents } from "../start-events.ts";
@@ -39,7 +40,8 @@ export async function runRestoreInPlace(request: Omit<InPlaceOptions, "dataDir">
 async function confirm(file: string, dataDir: string): Promise<boolean> {
   const what = `the data of the cluster in ${dataDir} with that of ${file}`;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `--in-place replaces ${what}`, { fix: "repeat the command with --yes" });
-  return promptForConfirmation(`stop the masters, and replace ${escapeControls(what)}? The former data is kept.`);
+  const wayBack = `to be able to return, first run: trimast snapshot save FILE --data-dir ${escapeControls(shellQuote(dataDir))}`;
+  return promptForConfirmation(`${wayBack}\nstop the masters, and replace ${escapeControls(what)}?`);
 }
 
 function printRestored({ members, formerFolder, volumes, warnings }: RestoredInPlace, dataDir: string, out: Out): void {

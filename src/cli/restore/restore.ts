@@ -54,8 +54,12 @@ function readBumpRevision(flags: Partial<RestoreFlags>): number | undefined {
 }
 
 export async function restore(file: string, { inPlace, ...typed }: Partial<RestoreFlags> & InPlaceFlags, out: Out): Promise<ExitCode> {
+  if (inPlace && (typed.bumpRevision !== undefined || typed.markCompacted))
+    throw new CliError("TE0001", "--bump-revision and --mark-compacted cannot be used with --in-place", {
+      fix: "leave them out: --in-place raises the revision above the cluster's, and marks it compacted",
+    });
+  if (inPlace) return (await import("./in-place.ts")).runRestoreInPlace({ file, command: formatCommandLine() }, typed, out);
   const bumpRevision = readBumpRevision(typed);
-  if (inPlace) return (await import("./in-place.ts")).runRestoreInPlace({ file, bumpRevision, command: formatCommandLine() }, typed, out);
   if (typed.dataDir === undefined)
     throw new CliError("TE0001", "required option '--data-dir <dir>' not specified", {
       fix: "add --data-dir NEW for a new cluster, or --in-place to replace the data of the cluster that you have",

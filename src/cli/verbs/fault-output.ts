@@ -6,7 +6,8 @@ import type { Out } from "../out.ts";
 import { problemsOf, quorumLines } from "../printers.ts";
 import { ok, warn } from "../style.ts";
 
-// Prints the result of a command that injects or ends a fault. All of them share one shape of JSON, on which scripts depend.
+// Prints the result of a command that injects or ends a fault. Scripts depend on the shape of its JSON.
+// `kill` of a master has another shape, which is in ../printers.ts.
 
 export interface OutputFlags {
   readonly output?: string | undefined;

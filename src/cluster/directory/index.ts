@@ -112,7 +112,7 @@ export {
 } from "./paths.ts";
 export { isAlive, isPidAmbiguous, killGroup, ownProcess, processState, signal } from "./process-state.ts";
 export { findMasters } from "./rebuild.ts";
-export { readRestoreMarker, throwIfRestoreRuns, throwIfRestoreUnfinished } from "./restore-marker.ts";
+export { diagnoseRestoreInPlace, readRestoreMarker, throwIfRestoreRuns, throwIfRestoreUnfinished } from "./restore-marker.ts";
 export { RestoreTransaction } from "./restore-transaction.ts";
 export { DirectoryNotEmpty } from "./restored-files.ts";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.ts";

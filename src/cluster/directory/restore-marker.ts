@@ -2,6 +2,7 @@ import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeFileSync
 import { basename, dirname, join, resolve } from "node:path";
 import { isFlocked, type ProcessRef } from "../../lib/host/process/index.ts";
 import { FILE_MODE } from "../limits/index.ts";
+import { shellQuote } from "../settings/index.ts";
 import { replaceFile, syncDirectory } from "./durable-file.ts";
 import { FORMER_DATA_FOLDER, type FormerData } from "./former-data.ts";
 import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.ts";
@@ -116,9 +117,23 @@ function readParentMarker(memberDirectory: string): RestoreMarker | undefined {
   }
 }
 
+/** Returns the problem of a cluster whose restore in place is running or was interrupted. Its data then only seems to be missing. */
+export function diagnoseRestoreInPlace(directory: string): { readonly what: string; readonly fix: string } | undefined {
+  const marker = readRestoreMarker(directory);
+  if (typeof marker !== "object" || marker.former === undefined) return undefined;
+  const { what, fix } = unfinishedRestoreError(directory, marker).refusal;
+  return { what, fix };
+}
+
 function unfinishedRestoreError(directory: string, marker: RestoreMarker): StartRefused {
   const retryAdvice = marker.command ?? "repeat the restore, import or replay that wrote this directory";
   const running = describeRunningRestore(directory, marker);
   if (running !== undefined) return new StartRefused({ reason: "restoring", what: running, fix: "wait until it has finished" });
+  if (marker.former !== undefined)
+    return new StartRefused({
+      reason: "restoring",
+      what: "a restore in place did not finish",
+      fix: `repeat it, or for the former data: trimast up --data-dir ${shellQuote(directory)}`,
+    });
   return new StartRefused({ reason: "restoring", what: `a restore into ${directory} did not finish`, fix: retryAdvice });
 }

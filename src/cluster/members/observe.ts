@@ -7,6 +7,7 @@ import {
   argumentsPath,
   type ClusterFile,
   detectClusterKind,
+  diagnoseRestoreInPlace,
   findPathBeforeMove,
   findUnfinishedSetup,
   hasLostData,
@@ -204,7 +205,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     const what = `the disk of ${dataDir} is full: ${Math.floor(freeBytes / MEGABYTE)} MB free`;
     broken.push({ what, fix: isService ? advise("diskFull", kind) : `free some space there; then ${advise("mastersDown", kind)}` });
   }
-  const unfinished = isService ? findUnfinishedSetup(dataDir) : undefined;
+  const unfinished = isService ? findUnfinishedSetup(dataDir) : view.dataDir === undefined ? undefined : diagnoseRestoreInPlace(dataDir);
   if (unfinished !== undefined) broken.push(unfinished);
   broken.push(...rotationFaults(view), ...findClockProblems(view));
   const retiredVoters = findRetiredVoterProblems(view, kind);

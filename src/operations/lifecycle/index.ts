@@ -1,4 +1,4 @@
-export { settleInterruptedRestore } from "./interrupted-restore.ts";
+export { settleInterruptedRestore, settleRestoreBeforeStart } from "./interrupted-restore.ts";
 export { wrapMasterError } from "./master-errors.ts";
 export { withMembershipLock } from "./membership-lock.ts";
 export { restartNodes, splitNodeAndMasterNames, startNodes, wrapNodeError } from "./nodes.ts";

@@ -7,10 +7,7 @@ import {
   listLiveMasters,
   listLiveProcesses,
   masterDirectory,
-  readRestoreMarker,
   throwIfDataLost,
-  throwIfRestoreUnfinished,
-  withCommandLock,
 } from "../../cluster/directory/index.ts";
 import {
   type ClusterView,
@@ -32,7 +29,7 @@ import {
   throwIfCopyOfRunningCluster,
 } from "../observe/index.ts";
 import { storedSettingsWarnings, syncSchedulerConfigCopy } from "../start/index.ts";
-import { settleInterruptedRestore } from "./interrupted-restore.ts";
+import { settleRestoreBeforeStart } from "./interrupted-restore.ts";
 import { wrapMasterError } from "./master-errors.ts";
 import { type NodeEvent, splitNodeAndMasterNames, startNodes } from "./nodes.ts";
 import { recallRetiredMaster } from "./recall.ts";
@@ -67,8 +64,7 @@ export interface StartOptions {
  */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
   if (all && names.length > 0) throw new OperationError("usage", "start takes names or --all, not both", { fix: "leave one of them out" });
-  if (readRestoreMarker(dataDir) !== "absent") await withCommandLock(dataDir, () => settleInterruptedRestore(dataDir, report), report);
-  throwIfRestoreUnfinished(dataDir);
+  await settleRestoreBeforeStart(dataDir, report);
   throwIfCopyOfRunningCluster(dataDir);
   await restoreSupervisor(dataDir, report);
   const file = requireClusterFile(dataDir);

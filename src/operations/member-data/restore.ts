@@ -6,7 +6,7 @@ import { parseRecovery, RECOVERY_KEY, type RecoveryRecord } from "../../master/m
 import { createMemoryBackend, createMemoryStore, type MemoryStore } from "../../store/backend/index.ts";
 import type { Member } from "../../store/etcd/api/index.ts";
 import { hasKeyPrefix, recordRevision, StoredKeyValue } from "../../store/mvcc/index.ts";
-import { decryptRecords } from "./decrypted-records.ts";
+import { type CopySettings, copyRecords } from "./copied-records.ts";
 import { fillBackend, type MemberSource, type NewMember, type Restored, revisionOf, stageMember, whileMarked } from "./new-member.ts";
 
 export interface RestoreOptions extends NewMember {
@@ -31,6 +31,8 @@ const MASTER_KEYS = [
   "/registry/endpointslices/default/kubernetes",
   "/registry/leases/kube-system/kube-controller-manager",
   "/registry/leases/kube-system/kube-scheduler",
+  // This Service has the address of the process that serves the built-in metrics API, which registers itself again.
+  "/registry/services/specs/kube-system/hollow-metrics",
 ];
 
 function describesMasters(recordKey: string, record: Bytes): boolean {
@@ -46,6 +48,8 @@ export interface BackupSourceOptions {
   readonly chooseBump: (hasKubernetes: boolean, revision: number) => number;
   /** Leaves out the Kubernetes objects that describe the saved cluster's masters. Such data must then get a bump. */
   readonly omitsMasters: boolean;
+  /** This is set if the data is for an independent cluster. */
+  readonly copy?: CopySettings | undefined;
 }
 
 /** Restores a verified backup in one pass. */
@@ -54,30 +58,26 @@ export const restoreAnyBackup = (
   verified: { readonly sha256: string },
 ): Promise<Restored> => stageMember({ ...options, bumpRevision: 0 }, toMemberSource(options, verified.sha256));
 
-/**
- * Returns the data with which the members of an in-memory cluster start from a verified backup. Such a cluster has no encryption at rest,
- * so the keys in `encryptionConfig` decrypt the values here.
- */
+/** Returns the data with which the members of an in-memory cluster start from a verified backup. */
 export async function restoreIntoMemory(
-  { encryptionConfig, ...options }: BackupSourceOptions & { readonly encryptionConfig: string | undefined },
+  { encryptionConfig, ...options }: Omit<BackupSourceOptions, "copy"> & Pick<CopySettings, "encryptionConfig">,
   { clusterId, members }: { readonly clusterId: ClusterId; readonly members: readonly Member[] },
 ): Promise<MemoryStore> {
   const store = createMemoryStore();
   const cluster = { founders: members, chooseId: () => clusterId, bumpRevision: 0 };
-  const source = toMemberSource(options, checksumOf(options.file));
-  const records = encryptionConfig === undefined ? source.records : async () => decryptRecords(await source.records(), encryptionConfig);
-  await fillBackend(createMemoryBackend({ store }), { ...source, records }, cluster);
+  const source = toMemberSource({ ...options, copy: { encryptionConfig, isInMemory: true } }, checksumOf(options.file));
+  await fillBackend(createMemoryBackend({ store }), source, cluster);
   return store;
 }
 
-function toMemberSource({ file, chooseBump, omitsMasters }: BackupSourceOptions, sha256: string): MemberSource {
+function toMemberSource({ file, chooseBump, omitsMasters, copy }: BackupSourceOptions, sha256: string): MemberSource {
   let hasKubernetes = false;
   const onPair = (key: string, value: Bytes): void => {
     if (hasKubernetes || recordRevision(key) === undefined) return;
     hasKubernetes = hasKeyPrefix(value, KUBERNETES_PREFIX);
   };
   return {
-    records: () => readBackup(file),
+    records: async () => (copy === undefined ? readBackup(file) : copyRecords(await readBackup(file), copy)),
     checksum: () => sha256,
     onPair,
     chooseBump: (revision) => chooseBump(hasKubernetes, revision),

@@ -1,10 +1,16 @@
 import { isHealthy } from "../../cluster/control/index.ts";
-import { findLiveSupervisor, listLiveMasters, lockCommands, throwIfRestoreUnfinished } from "../../cluster/directory/index.ts";
+import { findLiveSupervisor, listLiveMasters, lockCommands } from "../../cluster/directory/index.ts";
 import { type ClusterView, type MemberView, restoreSupervisor } from "../../cluster/members/index.ts";
 import type { ContainerNode } from "../../cluster/processes/index.ts";
 import { assertDefined } from "../../lib/base/index.ts";
 import { OperationError, type Report } from "../base/index.ts";
-import { restartNodes, type StartEvent, selectLocalMembers, splitNodeAndMasterNames } from "../lifecycle/index.ts";
+import {
+  restartNodes,
+  type StartEvent,
+  selectLocalMembers,
+  settleRestoreBeforeStart,
+  splitNodeAndMasterNames,
+} from "../lifecycle/index.ts";
 import { observeNodes } from "../observe/api/index.ts";
 import { observeLocalCluster, observeWholeCluster, parseMasterNames, requireMasterName, StartedProcesses } from "../observe/index.ts";
 import { type RestartedEvent, restartSequentially } from "./in-turn.ts";
@@ -49,7 +55,7 @@ export async function restartCluster(options: RestartOptions): Promise<void> {
 }
 
 async function planAndRestart({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
-  throwIfRestoreUnfinished(dataDir);
+  await settleRestoreBeforeStart(dataDir, report);
   const view = await observeWholeCluster(dataDir);
   // This refuses a node that is too old to run with the restarted masters.
   await observeNodes(dataDir, view);

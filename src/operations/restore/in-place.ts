@@ -1,11 +1,12 @@
 import { join } from "node:path";
 import { detectClusterKind, findStoreFolder, isRemoteMaster, planFormerData } from "../../cluster/directory/index.ts";
 import { RESTORE_REVISION_BUMP } from "../../cluster/limits/index.ts";
+import { servesApi } from "../../cluster/members/index.ts";
 import { advise, buildProvenance } from "../../cluster/settings/index.ts";
 import { omitUndefined } from "../../lib/base/index.ts";
 import { hasOtherKeys } from "../../master/backups/index.ts";
 import { OperationError } from "../base/index.ts";
-import { requireClusterFile } from "../observe/index.ts";
+import { observeLocalCluster, requireClusterFile } from "../observe/index.ts";
 import { validateNewlyReferencedFiles } from "../start/index.ts";
 import { planRestore } from "./plan.ts";
 import { type PreparedRestore, readKeysSource } from "./prepare.ts";
@@ -14,7 +15,7 @@ import { checkArchivedVolumes } from "./staged-volumes.ts";
 
 // These are the steps of `snapshot restore --in-place` that read and write data. `operations/lifecycle` stops and starts the cluster.
 
-export type InPlaceOptions = Pick<SnapshotOptions, "file" | "dataDir" | "from" | "bumpRevision" | "command">;
+export type InPlaceOptions = Pick<SnapshotOptions, "file" | "dataDir" | "from" | "command">;
 
 export interface RestoredInPlace extends RestoredSnapshot {
   /** The name of the folder, in each master's directory, that has its former data. */
@@ -39,10 +40,11 @@ export async function prepareInPlace({ file, dataDir, from }: InPlaceOptions): P
   const backup = keysSource && { spec: { ...keysSource.backup.spec, ...ownEncryption }, origin: keysSource.path };
   const plan = planRestore({ existing, backup });
   const { checkBackupCanBeServed } = await import("../member-data/index.ts");
-  await checkBackupCanBeServed(file, { encryptionConfig: plan.spec.encryptionConfig });
+  const release = await checkBackupCanBeServed(file, { encryptionConfig: plan.spec.encryptionConfig });
   await validateNewlyReferencedFiles(plan.spec, existing.spec);
   await checkArchivedVolumes(file, dataDir);
   const warnings = [...plan.warnings, ...(keysSource && hasOtherKeys(dataDir, keysSource.backup) ? [OTHER_KEYS_WARNING] : [])];
+  warnings.push(...(await describeReleaseChange(dataDir, release.name)));
   const { spec, origin } = plan;
   return {
     mode: "inPlace",
@@ -54,6 +56,15 @@ export async function prepareInPlace({ file, dataDir, from }: InPlaceOptions): P
     keysSource,
     existingCluster: existing,
   };
+}
+
+/** The store records the release of Kubernetes, so the restored data replaces it. Only a running master reports the current one. */
+async function describeReleaseChange(dataDir: string, restoredRelease: string): Promise<readonly string[]> {
+  const view = await observeLocalCluster(dataDir);
+  const current = view.members.map(({ status }) => status?.kubernetes?.release).find((release) => release !== undefined);
+  if (!servesApi(view) || current === restoredRelease) return [];
+  const change = current === undefined ? "which may not be its current release" : `instead of ${current}`;
+  return [`with the backup's data, the cluster will serve Kubernetes ${restoredRelease}, ${change}`];
 }
 
 /** Replaces the data of the stopped masters. If it rejects, they have their former data. */

@@ -83,11 +83,12 @@ export async function writeSnapshot(options: SnapshotOptions, prepared: Prepared
     bumpRevision = options.bumpRevision ?? Math.max(usualBump, (prepared.revisionMin ?? 0) - revision);
     return bumpRevision;
   };
-  const omitsMasters = prepared.mode !== "restore" && options.bumpRevision !== 0;
+  const omitsMasters = prepared.mode !== "restore";
+  const copy = prepared.mode === "copy" ? { encryptionConfig: spec.encryptionConfig, isInMemory: false } : undefined;
   const restored = await writeCluster(options, prepared, {
     // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
     stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, savedVolumes) : NO_VOLUMES),
-    stageMember: (newMember) => restoreAnyBackup({ ...newMember, file, chooseBump: decide, omitsMasters }, verified),
+    stageMember: (newMember) => restoreAnyBackup({ ...newMember, file, chooseBump: decide, omitsMasters, copy }, verified),
     getFinalSpec: () => spec,
   });
   return { ...restored, bumpRevision };

@@ -50,20 +50,21 @@ export async function stageVolumes(snapshotPath: string, dataDir: string, record
   return { publish: (transaction) => publish(dataDir, paths, transaction) };
 }
 
-/** Throws if the backup has an archive of volumes that cannot be restored into the directory. */
+/** Throws if the backup has an archive of volumes that cannot be restored into the directory, whose cluster may be running. */
 export async function checkArchivedVolumes(snapshotPath: string, dataDir: string): Promise<void> {
-  if (existsSync(volumesBackupPath(snapshotPath))) await readArchivedVolumes(snapshotPath, dataDir);
+  if (existsSync(volumesBackupPath(snapshotPath))) await readArchivedVolumes(snapshotPath, dataDir, { mayBeRunning: true });
 }
 
-async function readArchivedVolumes(snapshotPath: string, dataDir: string) {
+async function readArchivedVolumes(snapshotPath: string, dataDir: string, { mayBeRunning = false } = {}) {
   const archive = volumesBackupPath(snapshotPath);
   const { readVolumeIndex } = await importContainersModule();
   const index = await readVolumeIndex(archive).catch(throwVolumesError);
   const paths = index.paths.filter((path) => VOLUME_PATH.test(path));
   const conflictingPath = paths.find((path) => existsSync(join(dataDir, path)));
+  const firstStep = mayBeRunning ? `trimast down --data-dir ${shellQuote(dataDir)}; then ` : "";
   if (conflictingPath !== undefined)
     throw new OperationError("volumesFailed", `${join(dataDir, conflictingPath)} already exists`, {
-      fix: `move ${shellQuote(join(dataDir, "node"))} away to take the backup's volumes, or ${shellQuote(archive)} to keep those that are there`,
+      fix: `${firstStep}move ${shellQuote(join(dataDir, "node"))} away to take the backup's volumes, or ${shellQuote(archive)} to keep those that are there`,
     });
   if (index.snapshot !== checksumOf(snapshotPath))
     throw new OperationError("volumesFailed", `${archive} was written with another snapshot than ${snapshotPath}`);

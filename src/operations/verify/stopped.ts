@@ -2,6 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
   detectClusterKind,
+  diagnoseRestoreInPlace,
   findStoreFolder,
   hasRemoteMasters,
   hasSeparateWalDir,
@@ -83,6 +84,8 @@ function failureFinding(error: unknown): Finding {
 
 async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
   const { name, directory, configured } = memberDir;
+  const restore = configured && diagnoseRestoreInPlace(dirname(directory));
+  if (restore !== undefined) return { name, findings: [unsoundFinding("start", restore.what, restore.fix)] };
   throwIfRestoreUnfinished(directory);
   if (configured !== undefined) throwIfDataLost(dirname(directory), configured.cluster, [name]);
 

@@ -3,6 +3,7 @@
 import base64
 import http.client
 import json
+import os
 import re
 import ssl
 import threading
@@ -123,6 +124,10 @@ def test_a_failed_test_names_its_recording_even_without_a_quorum(pytester):
     match = re.search(r"what the cluster did: trimast replay (\S+)", result.stdout.str())
     assert match
     assert Path(match[1]).stat().st_size > 1000
+
+
+def test_the_driver_survives_a_signal_to_the_process_group_of_the_runner(trimast_driver):
+    assert os.getpgid(trimast_driver._process.pid) != os.getpgid(0)
 
 
 def test_a_missing_program_is_explained(tmp_path, monkeypatch):

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { utf8 } from "../../../src/lib/base/index.ts";
+import { encodeProtobuf, kindSchema } from "../../../src/kube/schema/index.ts";
+import { assertDefined, utf8 } from "../../../src/lib/base/index.ts";
 import { putRequest, rangeRequest } from "../../../src/store/etcd/api/index.ts";
 import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
 
@@ -49,6 +50,29 @@ test("a cluster from a backup has its data and release, but its own CA and maste
   expect(await listNames(clone)).toEqual(["later", "saved"]);
   await clone.record(join(folder, "clone.recording.gz"));
   await expect(cluster.clone({ from })).rejects.toThrow("clone() has no option from");
+});
+
+test("a cluster from a backup has no address of the saved kubelets, whether their Nodes are JSON or protobuf", async () => {
+  await using source = await startCluster();
+  const status = { addresses: [{ type: "InternalIP", address: "127.0.0.1" }], capacity: { cpu: "2" } };
+  const node = (name: string) => ({ apiVersion: "v1", kind: "Node", metadata: { name }, status });
+  await source.client.apply(JSON.stringify(node("json")));
+  const schema = assertDefined(kindSchema({ group: "", version: "v1", kind: "Node" }), "the schema of Node");
+  await source.etcd.put({}, putRequest({ key: utf8("/registry/minions/protobuf"), value: encodeProtobuf(node("protobuf"), schema) }));
+  const metadata = { name: "hollow-metrics", namespace: "kube-system" };
+  const spec = { type: "ExternalName", externalName: "localhost" };
+  await source.client.apply(JSON.stringify({ apiVersion: "v1", kind: "Service", metadata, spec }));
+  await save(source, join(folder, "nodes.db"));
+  await using copy = await startCluster({ from: join(folder, "nodes.db") });
+  for (const name of ["json", "protobuf"]) {
+    const path = `/api/v1/nodes/${name}`;
+    expect(await source.client.json({ method: "GET", path })).toMatchObject({ status });
+    const copied = await copy.client.json({ method: "GET", path });
+    expect(copied).toMatchObject({ status: { capacity: status.capacity } });
+    expect(copied).not.toHaveProperty("status.addresses");
+  }
+  const servicePath = `/api/v1/namespaces/${metadata.namespace}/services/${metadata.name}`;
+  await expect(copy.client.json({ method: "GET", path: servicePath })).rejects.toThrow("not found");
 });
 
 test("in virtual time, the same backup and seed give the same trace", async () => {
