@@ -203,6 +203,7 @@ describe("a restore in place", () => {
   });
 
   test("that was killed is named by status and verify, and undone by restart", async () => {
+    await kv("put", "later", "yes");
     await killAt("renameSync .* store/m1/backend", inPlace("s.db", "store"));
     for (const command of ["status", "verify"]) {
       const { stdout, stderr } = await at.run([command, "--data-dir", "store"]);

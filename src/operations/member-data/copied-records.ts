@@ -1,6 +1,7 @@
 import type { Encryption } from "../../control-plane/apiserver/index.ts";
 import type { KubeObject } from "../../kube/meta/index.ts";
 import { type Bytes, utf8, utf8Text } from "../../lib/base/index.ts";
+import { encodeJson, parseJson } from "../../lib/base/json/index.ts";
 import { SILENT } from "../../lib/host/index.ts";
 import { createNodeClock } from "../../lib/host/node/index.ts";
 import { readText } from "../../lib/host/text/index.ts";
@@ -41,10 +42,10 @@ export async function* copyRecords(
   };
   const clearAddresses = (value: Bytes): Bytes => {
     const schema = formatOf(value) === "protobuf" ? kindSchema(NODE_KIND) : undefined;
-    const node = (schema === undefined ? JSON.parse(utf8Text(value)) : decodeProtobuf(value, schema)) as StoredNode;
+    const node = (schema === undefined ? parseJson(utf8Text(value)) : decodeProtobuf(value, schema)) as StoredNode;
     if (node.status?.addresses === undefined) return value;
     const { addresses: _addresses, ...status } = node.status;
-    return schema === undefined ? utf8(JSON.stringify({ ...node, status })) : encodeProtobuf({ ...node, status } as StoredNode, schema);
+    return schema === undefined ? utf8(encodeJson({ ...node, status })) : encodeProtobuf({ ...node, status } as StoredNode, schema);
   };
   const rewrite = async (record: Bytes): Promise<Bytes> => {
     const isNode = hasKeyPrefix(record, NODE_PREFIX);
