@@ -1,7 +1,6 @@
 import type { Encryption } from "../../control-plane/apiserver/index.ts";
 import type { KubeObject } from "../../kube/meta/index.ts";
-import { type Bytes, utf8, utf8Text } from "../../lib/base/index.ts";
-import { encodeJson, parseJson } from "../../lib/base/json/index.ts";
+import { type Bytes, encodeJson, parseJson, utf8, utf8Text } from "../../lib/base/index.ts";
 import { SILENT } from "../../lib/host/index.ts";
 import { createNodeClock } from "../../lib/host/node/index.ts";
 import { readText } from "../../lib/host/text/index.ts";
