@@ -38,11 +38,11 @@ export function statusJson(view: StatusView) {
       role: m.status?.role ?? null,
       term: m.status?.term ?? null,
       raftIndex: m.status?.raftIndex ?? null,
-      commitIndex: m.status?.commitIndex ?? null,
       appliedIndex: m.status?.appliedIndex ?? null,
       clientUrl: m.clientUrl,
       peerUrl: m.peerUrl,
       rssBytes: m.rssBytes,
+      commitIndex: m.status?.commitIndex ?? null,
       ...omitUndefined({ release: m.status?.version, lastTerm: m.status?.lastTerm }),
       ...omitUndefined({ repairing: m.status?.repairing, outOfService: m.status?.outOfService }),
       ...omitUndefined({
