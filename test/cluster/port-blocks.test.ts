@@ -45,3 +45,10 @@ test("a process keeps a limited number of blocks", async () => {
 test("a range without a free block is an error", async () => {
   await expect((await newChooser())(async () => false)).rejects.toThrow("no 20 consecutive free ports from 20000 to 29999");
 });
+
+test("the default ports of a cluster are never chosen", async () => {
+  const asked: number[] = [];
+  const reserve = await newChooser();
+  await expect(reserve(async (port) => asked.push(port) < 0)).rejects.toThrow();
+  expect([asked.length > 100, asked.includes(22_361)]).toEqual([true, false]);
+});

@@ -24,6 +24,7 @@ export async function reservePortBlock(isFree: (port: number) => Promise<boolean
   for (let tried = 0; tried < BLOCK_COUNT; tried++) {
     const firstPort = FREE_PORTS_FROM + (nextBlock % BLOCK_COUNT) * PORT_BLOCK_SIZE;
     nextBlock++;
+    if (hasCustomaryPort(firstPort)) continue;
     const reservation = await bindUdp(firstPort);
     if (reservation === "taken") continue;
     const ports = Array.from({ length: PORT_BLOCK_SIZE - 1 }, (_, i) => firstPort + 1 + i);
@@ -34,6 +35,11 @@ export async function reservePortBlock(isFree: (port: number) => Promise<boolean
     if (reservation !== "unavailable") reservation.close();
   }
   throw new Error(`no ${PORT_BLOCK_SIZE} consecutive free ports from ${FREE_PORTS_FROM} to ${FREE_PORTS_FROM + FREE_PORTS - 1}`);
+}
+
+/** Clusters with fixed ports use those that end in 379, such as the default 22379, and may be started later. */
+function hasCustomaryPort(firstPort: number): boolean {
+  return Array.from({ length: PORT_BLOCK_SIZE }, (_, i) => firstPort + i).some((port) => port % 1_000 === 379);
 }
 
 async function areAllFree(ports: readonly number[], isFree: (port: number) => Promise<boolean>): Promise<boolean> {
