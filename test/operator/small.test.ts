@@ -1,24 +1,13 @@
 import { afterAll, beforeAll, test } from "vitest";
-import {
-  type ApiObject,
-  createNodeClock,
-  createNodeLog,
-  createNodeRandom,
-  InformerFactory,
-  RESOURCES,
-  type RestClient,
-  runWorkers,
-  WorkQueue,
-} from "../../src/library/entries/client.ts";
+import { type ApiObject, InformerFactory, RESOURCES, type RestClient, runWorkers, WorkQueue } from "../../src/library/entries/client.ts";
 import { startCluster, type TestCluster } from "../../src/testing/cluster/index.ts";
 import { until } from "../kit/until.ts";
 
 // The operator of docs/libraries/client.md.
 function operate(client: RestClient): () => Promise<void> {
-  const common = { client, clock: createNodeClock(), random: createNodeRandom(), log: createNodeLog({}) };
-  const informers = new InformerFactory(common);
-  const namespaces = informers.of<ApiObject>(RESOURCES.namespaces);
-  const queue = new WorkQueue(common);
+  const informers = new InformerFactory({ client });
+  const namespaces = informers.of(RESOURCES.namespaces);
+  const queue = new WorkQueue({ client });
   namespaces.addHandlers({ add: (n) => queue.add(n.metadata.name), update: (_, n) => queue.add(n.metadata.name) });
   informers.start();
   const reconcile = async (name: string) => {
@@ -27,7 +16,7 @@ function operate(client: RestClient): () => Promise<void> {
     const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "contact", namespace: name }, data: { owner } };
     await client.resource(RESOURCES.configMaps, name).patch("contact", "apply", map, { fieldManager: "contacts", force: true });
   };
-  const done = runWorkers(queue, 2, reconcile, (name, error) => common.log.warn("again later", { name, why: String(error) }));
+  const done = runWorkers(queue, 2, reconcile, (name, error) => console.error(name, error));
   return async () => {
     queue.stop();
     await Promise.all([informers.stop(), done]);

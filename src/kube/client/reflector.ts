@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { pause, TimeSlicer } from "../../lib/host/index.ts";
 import type { ApiObject } from "../api/index.ts";
 import { StatusError, type StatusReason, sharing } from "../meta/index.ts";
@@ -61,6 +62,10 @@ export class Reflector<T extends ApiObject> {
     (key) => this.#o.store.has(key),
   );
   #running: Promise<void> | undefined;
+  readonly #abort = (): void => {
+    this.#o.client.closed.removeEventListener("abort", this.#abort);
+    this.#stop.abort();
+  };
 
   constructor(options: WithDefaults<ReflectorOptions<T>> & { readonly client: ResourceClient<T> }) {
     this.#o = resolveOptions("Reflector", options);
@@ -92,10 +97,14 @@ export class Reflector<T extends ApiObject> {
     this.#backlog.catchUp();
   }
   start(): void {
-    this.#running ??= this.#run();
+    if (this.#running !== undefined) return;
+    const { closed } = this.#o.client;
+    setMaxListeners(0, closed);
+    closed.addEventListener("abort", this.#abort);
+    this.#running = this.#run();
   }
   async stop(): Promise<void> {
-    this.#stop.abort();
+    this.#abort();
     await this.#running;
   }
   [Symbol.asyncDispose](): Promise<void> {

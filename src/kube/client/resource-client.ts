@@ -93,6 +93,10 @@ export class ResourceClient<T extends ApiObject> {
   get context(): Context {
     return this.#rest.context;
   }
+  /** @internal */
+  get closed(): AbortSignal {
+    return this.#rest.closed;
+  }
   in(namespace: string): ResourceClient<T> {
     return new ResourceClient<T>(this.#rest, this.of, namespace, this.#as === undefined ? undefined : "metadata");
   }

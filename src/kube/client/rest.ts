@@ -125,7 +125,9 @@ export class RestClient {
     this.#connection.honoursFences = true;
   }
   /** A stream ends when the client is closed. Other requests go on, as those of a process that has crashed would. */
-  #withSignals(request: RestRequest, { stream }: Answer): RestRequest {
+  #withSignals(request: RestRequest, answer: Answer): RestRequest {
+    // A reflector ends its own watch. Node keeps a combined signal, and so everything that its listeners reach, for a further collection.
+    const stream = answer.stream && request.isLate === undefined;
     if (!stream && this.#guard === undefined) return request;
     const signals = [request.signal, this.#guard?.signal, stream ? this.closed : undefined].filter((signal) => signal !== undefined);
     return { ...request, signal: signals.length === 1 ? signals[0] : AbortSignal.any(signals) };
