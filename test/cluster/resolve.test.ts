@@ -36,6 +36,7 @@ const SAMPLES: Record<string, unknown> = {
   ),
   ...{ front: "10.0.0.9:6443", holdFront: true, dashboard: "off", backups: { interval: "1h" }, history: "1m", eventTtl: "1m" },
   shutdownDelay: "1s",
+  nodeGroups: [{ count: 1, zone: "a" }],
   ...{ roles: ["store", "apiserver"], nodes: 1, runtime: "containers", containerNodes: 2, seccompDefault: false, allowedUsers: "*" },
   ...{ auditWebhook: { config: "x" }, encryptionReload: true, bootstrapSigner: true, store: { quota: "1Gi" } },
   ...{ enableAdmissionPlugins: "AlwaysPullImages", disableAdmissionPlugins: "PodSecurity" },
