@@ -29,7 +29,7 @@ export interface Guard {
   readonly signal: AbortSignal;
   beforeWrite(): void;
 }
-/** What a client shares with those that are derived from it. */
+/** A client shares this state with the clients that `withFence` and `withGuard` derive from it. */
 interface Connection {
   readonly context: Context;
   readonly closing: AbortController;

@@ -42,7 +42,7 @@ async function applyOwned(run: Reconciliation, owner: ApiObject, resource: Resou
     throw new TypeError(`own: ${keyOf(owner)} cannot own an object in the namespace ${namespace}`);
   // Each owner is a manager of its own. So an apply adds to another owner's reference, and the server refuses a second controller.
   const fieldManager = `${settings.name}/${owner.metadata.name}`.slice(0, FIELD_MANAGER_LENGTH_MAX);
-  // An owned object is deleted with its owner, so one that somebody else has created must not be taken.
+  // An owned object is deleted with its owner, so an existing object of another origin must not be adopted.
   const existing = caches.listerOf(resource).named(resource.namespaced ? (namespace ?? "") : "", name);
   const isOurs = ({ metadata }: ApiObject): boolean =>
     metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid) === true ||

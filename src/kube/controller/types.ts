@@ -11,7 +11,7 @@ export interface ConditionInput {
   readonly message?: string | undefined;
 }
 
-/** What one call of `reconcile` or `finalize` can use. */
+/** This is the second argument of `reconcile` and `finalize`. */
 export interface ReconcileContext<T extends ApiObject> {
   /** Aborts after the timeout, when the controller stops, and when it can no longer be sure that it leads. */
   readonly signal: AbortSignal;

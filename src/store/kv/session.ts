@@ -12,7 +12,7 @@ export interface SessionOptions {
   readonly random: Random;
   /** The clock that `api` uses for deadlines, if it differs from this session's. */
   readonly nowMs?: (() => number) | undefined;
-  /** Gets each wait that has a timeout, because a virtual clock moves only while somebody waits for it. */
+  /** Wraps each wait that has a timeout, because a virtual clock advances only during wrapped waits. */
   readonly whileWaiting?: <T>(work: Promise<T>) => Promise<T>;
 }
 

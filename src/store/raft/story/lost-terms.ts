@@ -1,7 +1,7 @@
 import { listMentioned, type QuorumEvent } from "./events.ts";
 import { listNames } from "./sentences.ts";
 
-/** A term that is over, and whose winner nobody has reported. */
+/** Describes a term that has ended without a reported winner. */
 export interface LostTerm {
   readonly term: number;
   /** This is when a later term began. */
@@ -33,7 +33,7 @@ function describeVotes(votes: ReadonlyMap<string, string>): string {
   return clauses.join("; ");
 }
 
-/** `wonTerms` are left out. A name too many in `members` can only turn "nobody" into "unknown". */
+/** Skips the terms in `wonTerms`. An extra name in `members` can only change a result from "no winner" to "unknown". */
 export function listLostTerms(
   events: readonly QuorumEvent[],
   members: readonly string[],

@@ -72,7 +72,7 @@ function describeRefusals(refusals: readonly Refusal[], winner: string): readonl
   return [`${start} ${first.candidate} because ${reasons.join(", and later because ")}`];
 }
 
-/** A candidate that has no answer yet prepares the next term, and may still win its own. */
+/** A candidate without responses starts a pre-vote for the next term, and can still win the current one. */
 function describeLine(event: QuorumEvent, elections: readonly Election[]): string {
   const isPending = ({ term, winner, atMs }: Election): boolean => term === event.term - 1 && winner === event.member && atMs >= event.atMs;
   const isEarly = event.kind === "campaign" && event.preVote && elections.some(isPending);

@@ -12,7 +12,7 @@ import type { ClockPort } from "../ports.ts";
 import type { Waiter } from "./waiters.ts";
 
 // Follows single writes through Raft, for `trimast kv put --trace`. A traced write takes the ordinary path, and is only observed: after
-// each step of Raft, its effects are searched for the write's entry. Only a leader learns who has synced an entry, so a follower asks
+// each step of Raft, its effects are searched for the write's entry. Only a leader knows which members have synced it, so a follower asks
 // its leader to observe the write too, and fetches those steps at the end.
 
 const TRACES_MAX = 16;
