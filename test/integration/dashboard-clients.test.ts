@@ -167,6 +167,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("clients in a brow
     await post("/trimast/masters/m3", { act: "kill" });
     await page.getByText("Unknown: m3 did not report.").waitFor();
     expect(complaints).toEqual([]);
+    await post("/trimast/masters/m3", { act: "start" });
   });
 });
 

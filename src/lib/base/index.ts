@@ -45,6 +45,7 @@ export type { Random } from "./random.ts";
 export { seededRandom } from "./random.ts";
 export { isRecord } from "./record.ts";
 export { Slots } from "./slots.ts";
+export { withoutStackTraces } from "./stack-traces.ts";
 export { runAll, runIfShort, type Steps, WorkMeter } from "./steps.ts";
 export { escapeControls, NotText, textOf, toOneLine } from "./text.ts";
 export { trimEndOf, trimOf } from "./trim.ts";

@@ -11,6 +11,7 @@ import {
   utf8,
 } from "../../lib/base/index.ts";
 import {
+  type CallContext,
   type Compare,
   type DeleteRangeRequest,
   type KeyRange,
@@ -20,7 +21,6 @@ import {
   prefixEnd,
   putRequest,
   rangeRequest,
-  type TxnRequest,
   type TxnResult,
   type WithHeader,
 } from "../etcd/api/index.ts";
@@ -123,16 +123,15 @@ export async function readRange(session: Session, range: KeyRange, readOptions: 
   }
 }
 
-export function sendTxn(
+/** Sends a write that may attach a key to a lease. */
+export function sendWrite<T>(
   session: Session,
-  request: TxnRequest,
   call: Pick<ReadOptions, "description" | "signal">,
-): Promise<WithHeader<TxnResult>> {
-  return session
-    .write(call, (context) => session.api.txn(context, request))
-    .catch((cause: unknown) => {
-      throw hasCode(cause, "leaseNotFound") ? new LeaseLost(`${call.description} was refused: its lease has ended`, { cause }) : cause;
-    });
+  send: (context: CallContext) => Promise<T>,
+): Promise<T> {
+  return session.write(call, send).catch((cause: unknown) => {
+    throw hasCode(cause, "leaseNotFound") ? new LeaseLost(`${call.description} was refused: its lease has ended`, { cause }) : cause;
+  });
 }
 
 /** The pause is random, so that rivals do not meet again. */
@@ -161,10 +160,15 @@ export async function write(
     ...(ifHeld === undefined ? [] : [revisionEquals(utf8(ifHeld.key), "create", ifHeld.fence)]),
     ...(ifRevision === undefined ? [] : [revisionEquals(operation.key, "mod", ifRevision)]),
   ];
-  const request = { kind: "txn", compare, success: [operation], failure: compare.map(({ key }) => rangeRequest({ key })) } as const;
-
   const description = `${operation.kind === "put" ? "put" : "delete"} "${name}"`;
-  const result = await sendTxn(session, request, { description, signal });
+  // A plain put costs both sides less than a transaction.
+  if (operation.kind === "put" && compare.length === 0) {
+    const response = await sendWrite(session, { description, signal }, (context) => session.api.put(context, operation));
+    return { kind: "txn", header: response.header, succeeded: true, responses: [response] };
+  }
+
+  const request = { kind: "txn", compare, success: [operation], failure: compare.map(({ key }) => rangeRequest({ key })) } as const;
+  const result = await sendWrite(session, { description, signal }, (context) => session.api.txn(context, request));
   if (result.succeeded) return result;
 
   // The responses are in the order of the conditions: the lock's key first, and the written key last.

@@ -4,6 +4,7 @@ import {
   type KeyRange,
   type KeyValue,
   type OpResult,
+  type PutResult,
   prefixEnd,
   type RangeResult,
   type RequestOp,
@@ -13,7 +14,7 @@ import {
 } from "../etcd/api/index.ts";
 
 /** The calls of etcd's API that the handle makes. */
-export type SessionApi = Pick<EtcdApi, "range" | "txn" | "leaseGrant" | "leaseKeepAlive" | "leaseRevoke"> & {
+export type SessionApi = Pick<EtcdApi, "range" | "put" | "txn" | "leaseGrant" | "leaseKeepAlive" | "leaseRevoke"> & {
   watch(...args: Parameters<EtcdApi["watch"]>): Pick<ReturnType<EtcdApi["watch"]>, "create" | "pause" | "resume" | "close">;
 };
 
@@ -48,18 +49,18 @@ export function withKeyPrefix(api: SessionApi, prefix: Bytes): SessionApi {
     return { key: kv.key.subarray(prefix.length), value, createRevision, modRevision, version, lease };
   };
   const stripRange = <R extends RangeResult>(result: R): R => ({ ...result, kvs: result.kvs.map(strip) });
+  const stripPut = <R extends PutResult>(result: R): R => ({ ...result, prevKv: result.prevKv && strip(result.prevKv) });
   const stripResult = (result: OpResult): OpResult => {
     if (result.kind === "txn") return stripTxn(result);
     if (result.kind === "range") return stripRange(result);
-    return result.kind === "put"
-      ? { ...result, prevKv: result.prevKv && strip(result.prevKv) }
-      : { ...result, prevKvs: result.prevKvs.map(strip) };
+    return result.kind === "put" ? stripPut(result) : { ...result, prevKvs: result.prevKvs.map(strip) };
   };
   const stripTxn = <R extends TxnResult>(result: R): R => ({ ...result, responses: result.responses.map(stripResult) });
   const stripEvent = ({ type, kv, prevKv }: WatchEvent): WatchEvent => ({ type, kv: strip(kv), prevKv: prevKv && strip(prevKv) });
 
   return {
     range: async (context, request) => stripRange(await api.range(context, addToRange(request))),
+    put: async (context, request) => stripPut(await api.put(context, { ...request, key: add(request.key) })),
     txn: async (context, request) => stripTxn(await api.txn(context, addToTxn(request))),
     leaseGrant: (context, request) => api.leaseGrant(context, request),
     leaseKeepAlive: (context, id) => api.leaseKeepAlive(context, id),

@@ -3,7 +3,7 @@ import { type Compare, type OpResult, putRequest, type RequestOp, rangeRequest, 
 import { readers } from "../etcd/checked/index.ts";
 import { optional, readKey, readLease, readRevision } from "./arguments.ts";
 import { LockLost } from "./errors.ts";
-import { type Conditions, oneKey, revisionEquals, sendTxn, toEntry, withPrefix } from "./keys.ts";
+import { type Conditions, oneKey, revisionEquals, sendWrite, toEntry, withPrefix } from "./keys.ts";
 import type { Session } from "./session.ts";
 import type { Entry, TxnOutcome } from "./types.ts";
 
@@ -69,7 +69,7 @@ export async function runTxn(session: Session, request: TxnRequest, { ifHeld, si
     ifHeld === undefined
       ? request
       : { kind: "txn", compare: [revisionEquals(utf8(ifHeld.key), "create", ifHeld.fence)], success: [request], failure: [] };
-  const response = await sendTxn(session, sent, { description: "the transaction", signal });
+  const response = await sendWrite(session, { description: "the transaction", signal }, (context) => session.api.txn(context, sent));
   if (ifHeld !== undefined && !response.succeeded) throw new LockLost(`the transaction was refused: "${ifHeld.key}" is not held any more`);
   const inner = ifHeld === undefined ? response : response.responses[0];
   const { succeeded, responses } = assertDefined(inner?.kind === "txn" ? inner : undefined, "the result of the enclosed transaction");

@@ -75,7 +75,9 @@ test.each(["scheduler", "controllers"] as const)("a candidate that is deposed wh
     },
   };
   const client = new RestClient({ transport: httpsTransport(fromKubeconfig(kubeconfig, { directory: "." })), clock, userAgent: kind });
-  const loop = LOOPS[kind](client, "only", { clock: slow, election: { ...common.election, isUnfit: () => state.isUnfit } });
+  // Masters set `isAlive` too. Without it `isLeader` reads the clock, and this clock reads `isLeader`.
+  const election = { ...common.election, isUnfit: () => state.isUnfit, isAlive: () => true };
+  const loop = LOOPS[kind](client, "only", { clock: slow, election });
   slow.monotonicMs = () => {
     if (isWaking()) state.skippedMs += 20;
     return clock.monotonicMs() + state.skippedMs;

@@ -99,13 +99,15 @@ describe("over a link that breaks", () => {
   const compact = (revision: number) => member.api.compact({}, { kind: "compact", revision, physical: true });
 
   test("a write without a response is not repeated; a read is", async () => {
-    link.loses.add("txn").add("range");
+    link.loses.add("put").add("range");
     await expect(link.kv.put("a", "1")).rejects.toThrow(OutcomeUnknown);
     expect((await link.kv.get("a"))?.text).toBe("1");
-    expect(link.calls).toEqual(["txn", "range", "range"]);
+    link.loses.add("txn");
+    await expect(link.kv.put("b", "1", { ifRevision: 0 })).rejects.toThrow(OutcomeUnknown);
+    expect(link.calls).toEqual(["put", "range", "range", "txn"]);
   });
   test("a write that is in no log is repeated, and a lock's key that may be stored is not called unwritten", async () => {
-    fast.fails.set("txn", () => asUnsent(new EtcdError("timeout")));
+    fast.fails.set("put", () => asUnsent(new EtcdError("timeout")));
     const put = fast.kv.put("a", "1");
     await until("a second try", () => fast.calls.length > 1);
     fast.fails.clear();
@@ -115,7 +117,7 @@ describe("over a link that breaks", () => {
   });
   test("a retry that runs out of time still names the missing leader", async () => {
     const [first, second] = [new UnproposedTimeout("timeoutLeaderFail"), new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded")];
-    link.fails.set("txn", () => (link.calls.length > 1 ? second : first));
+    link.fails.set("put", () => (link.calls.length > 1 ? second : first));
     await expect(link.kv.put("a", "1")).rejects.toMatchObject({ name: "OutcomeUnknown", cause: { code: "timeoutLeaderFail" } });
   });
   test.each([
@@ -125,7 +127,7 @@ describe("over a link that breaks", () => {
     [new EtcdError("noSpace"), "EtcdError"],
     [new RemoteError(GRPC.permissionDenied, "not for you"), "RemoteError"],
   ])("a put that meets %s ends as %s", async (error, name) => {
-    fast.fails.set("txn", () => error);
+    fast.fails.set("put", () => error);
     await expect(fast.kv.put("a", "1")).rejects.toMatchObject({ name });
     expect(fast.calls.length > 1).toBe(name === "StoreUnavailable");
   });

@@ -10,7 +10,7 @@ import {
   type SchemaOptions,
   type YAMLError,
 } from "yaml";
-import { runAll, type Steps } from "../index.ts";
+import { runAll, type Steps, withoutStackTraces } from "../index.ts";
 import { splitAsGo } from "./go-lexemes.ts";
 import { createGoLexer, isAcceptedByGo } from "./go-syntax.ts";
 import { describeLookalike } from "./lookalikes.ts";
@@ -129,17 +129,6 @@ function* parseTokens(text: string, documentsMax: number, options: YamlOptions):
   }
   if (documents <= documentsMax) tokens.push(...parser.end());
   return { kind: "tokens", tokens, lines, text, goSyntax };
-}
-
-/** The library creates an Error for every syntax error. Capturing their stack traces would make invalid input slow to parse. */
-function withoutStackTraces<T>(compose: () => T): T {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
-  try {
-    return compose();
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-  }
 }
 
 const createError = (lines: LineCounter, offset: number, code: string, message: string): YamlReadError => ({

@@ -106,12 +106,14 @@ export function objectOf<T>(shape: FieldValidators<T>): Validator<T> {
  * condition would make a write unconditional.
  */
 export function optionsObject<T>(shape: FieldValidators<T>): Validator<T> {
+  const validators = Object.entries<Validator<unknown>>(shape);
   return (value, path) => {
     const input = requireObject(value === undefined ? {} : value, path);
     const unknown = Object.keys(input).find((name) => !Object.hasOwn(shape, name));
     if (unknown !== undefined) throw new TypeError(`${path} has no field "${unknown}": its fields are ${Object.keys(shape).join(", ")}`);
-    const fields = Object.entries<Validator<unknown>>(shape).map(([name, validate]) => [name, validate(input[name], `${path}.${name}`)]);
-    return Object.fromEntries(fields) as T;
+    const fields: Record<string, unknown> = {};
+    for (const [name, validate] of validators) fields[name] = validate(input[name], `${path}.${name}`);
+    return fields as T;
   };
 }
 

@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer, utf8 } from "../../../../lib/base/index.ts";
+import { asBuffer, utf8, withoutStackTraces } from "../../../../lib/base/index.ts";
 import type { Clock, Timer } from "../../../../lib/host/index.ts";
 import { type AuthenticateResponse, AuthService, KVService } from "../../../../lib/wire/gen/etcd-rpc.ts";
 import { Reader as ReaderClass } from "../../../../lib/wire/index.ts";
@@ -138,15 +138,11 @@ export class Connection implements Calls {
 
   #once<Q, A>(client: grpc.Client, { method, context, request }: Request<Q, A>, done: (outcome: Outcome<A>) => void): { cancel(): void } {
     const bytes = asBuffer(method.request.bytes(request));
-    return client.makeUnaryRequest(
-      method.path,
-      identity,
-      identity,
-      bytes,
-      this.#metadata(context),
-      this.#options(context),
-      (error, answer) =>
-        done(error ? { error: this.#failure(client, error) } : { response: method.response.decode(ReaderClass.create(answer as Buffer)) }),
+    const respond: grpc.requestCallback<Buffer> = (error, answer) =>
+      done(error ? { error: this.#failure(client, error) } : { response: method.response.decode(ReaderClass.create(answer as Buffer)) });
+    // grpc-js captures a stack trace for every call, in case it fails.
+    return withoutStackTraces(() =>
+      client.makeUnaryRequest(method.path, identity, identity, bytes, this.#metadata(context), this.#options(context), respond),
     );
   }
 

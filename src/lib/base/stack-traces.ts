@@ -1,0 +1,10 @@
+/** Runs synchronous work of a library that creates many errors whose stack traces nobody reads. Capturing those is most of their cost. */
+export function withoutStackTraces<T>(work: () => T): T {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return work();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
