@@ -47,6 +47,12 @@ describe("cluster configuration", () => {
     });
   });
 
+  test("early suspicion is refused together with lease reads", () => {
+    const store = `${HEAD}spec:\n${ONE}  store:\n    earlySuspicion: true\n`;
+    expect(parseClusterConfig(store, "c.yaml").store.earlySuspicion).toBe(true);
+    expect(refusal(`${store}    leaseReads: true\n`).message).toContain("cannot be combined with leaseReads");
+  });
+
   test("a server for audit events gets what a policy names, with kube-apiserver's defaults", () => {
     const webhook = "  auditWebhook: { config: hook.yaml, batchThrottleQps: 0.5 }\n";
     expect(parseClusterConfig(`${HEAD}spec:\n${ONE}  auditPolicy: audit.yaml\n${webhook}`, "/etc/c.yaml").auditWebhook).toEqual({

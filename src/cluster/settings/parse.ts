@@ -191,5 +191,7 @@ function storeOf(part: Part<typeof STORE> | undefined): StoreSettings {
     throw part.refuse(
       `electionTimeout ${electionMs}ms must be at least ${HEARTBEATS_MIN} times heartbeat ${heartbeatMs}ms: one lost heartbeat must not start an election`,
     );
+  if (part.values.earlySuspicion === true && part.values.leaseReads === true)
+    throw part.refuse("earlySuspicion cannot be combined with leaseReads: a silent leader may still serve reads from its lease");
   return { ...DEFAULT_STORE, ...part.values, heartbeatMs };
 }

@@ -37,6 +37,11 @@ export const STORE = {
     about: "silence after which a follower campaigns; at least 5 heartbeats",
     etcd: etcd("election-timeout", flag.milliseconds),
   }),
+  earlySuspicion: key({
+    type: value.boolean,
+    default: false,
+    about: "followers replace a frozen or cut-off leader when its heartbeat is unusually late, before the election timeout",
+  }),
   keepEntries: key({
     key: "snapshotCatchupEntries",
     type: value.integer({ minimum: 1 }),
@@ -110,7 +115,7 @@ export const STORE = {
     about: "a master that starts compares its data with the others' and does not serve if they differ",
     etcd: etcd("experimental-initial-corrupt-check", flag.boolean),
   }),
-  /** As etcd's --auth-token. */
+  /** The value has the syntax of etcd's --auth-token. */
   authToken: key({
     type: value.text,
     default: "simple",
@@ -132,7 +137,7 @@ export const STORE = {
   }),
 };
 type AllOfStore = Settings<typeof STORE>;
-/** A cluster.json that release 0.1.0 stored lacks these. */
-type Added = "corruptCheckMs" | "initialCorruptCheck";
+/** A cluster.json that an earlier release stored may lack these. */
+type Added = "corruptCheckMs" | "initialCorruptCheck" | "earlySuspicion";
 export type StoreSettings = Omit<AllOfStore, Added> & Partial<Pick<AllOfStore, Added>>;
 export const DEFAULT_STORE: AllOfStore = defaultsOf(STORE);

@@ -19,7 +19,7 @@ export type Lister<T extends ApiObject> = Pick<Indexer<T>, "get" | "named" | "li
 
 export interface SyncOptions {
   readonly signal?: AbortSignal | undefined;
-  /** By default there is none. */
+  /** Without a timeout, the call waits until the signal aborts or the informer stops. */
   readonly timeout?: Duration | undefined;
 }
 

@@ -53,6 +53,7 @@ import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftSt
  * - `stateLost`: the state machine is damaged. A leader hands over; the member asks for a snapshot. If its log continues that snapshot,
  *   `keepsLog` comes with `installSnapshot`: replace only the state.
  * - `connectionLost`: our connection to a peer closed. `unreachable`: a message to it was dropped.
+ * - `leaderSilent`: the host suspects the leader before the election timeout. A wrong suspicion costs at most an election.
  * - `diskStalled`, `roundTrip`: what the host knows of its disk and its links. Neither is needed for safety.
  * - `snapshotSent`: a transfer from `sendSnapshots` ended, successfully or not; until then that peer gets no entries.
  *
@@ -190,6 +191,8 @@ function on(s: State, event: RaftEvent): void {
       onLeaderGone(s, event.peer, "connectionClosed");
       withPeer(s, event.peer, (peer) => Object.assign(peer, { pace: paceOf(s.config) }));
       return withPeer(s, event.peer, onPeerUnreachable);
+    case "leaderSilent":
+      return onLeaderGone(s, event.peer, "suspected");
     case "unreachable":
       return withPeer(s, event.peer, onPeerUnreachable);
     case "snapshotSent":

@@ -7,6 +7,8 @@ export type LeaderLossReason =
   /** Nothing arrived for an election timeout. */
   | "timeout"
   | "connectionClosed"
+  /** The leader has been silent for unusually long, but for less than an election timeout. */
+  | "suspected"
   /** The leader announced that it reaches no majority. */
   | "leaderSteppedDown"
   | "newerTerm";

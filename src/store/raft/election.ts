@@ -255,7 +255,7 @@ function othersOf(s: State): readonly MemberId[] {
 }
 
 /**
- * The connection to the leader closed, so its process is probably gone. The leader loses the protection of check-quorum, and the survivors
+ * The connection to the leader closed or the host suspects it, so it is probably gone. The leader loses the protection of check-quorum, and the survivors
  * campaign one after the other, by id, so that two do not split the vote. With lease reads nothing is done: the leader may be alive and
  * still serving reads.
  */

@@ -165,6 +165,8 @@ export type RaftEvent =
   | { readonly kind: "roundTrip"; readonly ticks: number }
   /** Our connection to `peer` closed. If it was the leader, check-quorum no longer protects it from a new election. */
   | { readonly kind: "connectionLost"; readonly peer: MemberId }
+  /** The host suspects `peer` before the election timeout, because it has been silent. If it is the leader, this acts like a closed connection. */
+  | { readonly kind: "leaderSilent"; readonly peer: MemberId }
   /** A message to `peer` was dropped. */
   | { readonly kind: "unreachable"; readonly peer: MemberId }
   /** The snapshot that Effects.sendSnapshots requested was received completely, or failed. */

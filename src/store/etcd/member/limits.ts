@@ -17,6 +17,11 @@ export const JITTER_MS = 10;
 export const LEADERLESS_RETRY_MS = 50;
 /** If a turn is later than this, the process has stalled. */
 export const TURN_LATE_MS = 50;
+/** With early suspicion, a heartbeat may be late by this multiple of the worst recent lateness, and by at least this margin. */
+export const LATENESS_FACTOR = 6;
+export const SUSPICION_MARGIN_MS_MIN = 125;
+/** A recorded lateness counts half after this time. */
+export const LATENESS_HALF_LIFE_MS = 10_000;
 
 /** Largest client request. etcd --max-request-bytes. */
 export const REQUEST_BYTES_MAX = 1_572_864;

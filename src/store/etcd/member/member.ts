@@ -51,6 +51,7 @@ import { Compaction } from "./upkeep/compaction.ts";
 import { otherHistory, refuseOtherData } from "./upkeep/corruption.ts";
 import { LeaderTransferMonitor } from "./upkeep/handover.ts";
 import { Health } from "./upkeep/health.ts";
+import { LeaderSuspicion } from "./upkeep/leader-suspicion.ts";
 import { QuotaAlarm } from "./upkeep/quota-alarm.ts";
 import { QuotaCompaction } from "./upkeep/quota-compaction.ts";
 import { measureUsage } from "./upkeep/quota-usage.ts";
@@ -107,6 +108,7 @@ export class StoreMember {
   readonly #receiver: SnapshotReceiver;
   readonly #chores: Chores;
   readonly #removal: Removal;
+  readonly #suspicion: LeaderSuspicion | undefined;
   readonly #quota = new QuotaAlarm(this);
   /** Only an embedded store has these two. */
   readonly #quotaGate: QuotaGate | undefined;
@@ -140,7 +142,11 @@ export class StoreMember {
     this.reads = new Reads(this.times.readRetryMs, host.random.uint32());
     this.lessor = new Lessor(clock, this.times, tuning.leaseCheckpointMs);
     this.gate = new Gate(this);
-    this.#chores = new Chores(clock, parts.late);
+    this.#suspicion = config.earlySuspicion === true && !config.leaseReads ? new LeaderSuspicion(config, () => this.status) : undefined;
+    this.#chores = new Chores(clock, (lateMs) => {
+      this.#suspicion?.onLate(lateMs, this.nowMs());
+      parts.late?.(lateMs);
+    });
     this.#removal = new Removal(host, parts.removed);
     const loop = this.#createLoop(fatal);
     this.#loop = loop;
@@ -238,13 +244,15 @@ export class StoreMember {
     return new Loop(this.parts.host.clock, this.parts.config, {
       turn: (events, nowMs) => {
         const { appliedIndex } = this.state;
+        this.#suspicion?.check(events, nowMs);
         this.#turn.run(events, nowMs);
         if (this.#quotaCompaction === undefined) return;
         this.#quotaCompaction.check();
         if (this.#proposals.isWaiting && this.state.appliedIndex > appliedIndex) this.#loop.wake();
       },
       ticksUntilDeadline: () => this.raft.ticksUntilDeadline(),
-      deadlineMs: (nowMs) => Math.min(nowMs + this.reads.msUntilRetry(nowMs), this.#checkpoints.dueMs),
+      deadlineMs: (nowMs) =>
+        Math.min(nowMs + this.reads.msUntilRetry(nowMs), this.#checkpoints.dueMs, this.#suspicion?.dueMs ?? Number.POSITIVE_INFINITY),
       fatal,
     });
   }
@@ -630,7 +638,10 @@ export class StoreMember {
 
   #receive(messages: readonly Message[]): void {
     this.health.heard((messages[0] as Message).from);
-    for (const message of messages) this.#loop.add({ kind: "receive", message });
+    for (const message of messages) {
+      this.#suspicion?.onMessage(message, this.nowMs());
+      this.#loop.add({ kind: "receive", message });
+    }
     this.#loop.wake();
   }
 

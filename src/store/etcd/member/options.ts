@@ -38,6 +38,8 @@ export interface MemberConfig {
   readonly learnersMax: number;
   readonly strictReconfigCheck: boolean;
   readonly leaseReads: boolean;
+  /** If true, a follower suspects a silent leader before the election timeout. Lease reads rule that out. */
+  readonly earlySuspicion?: boolean;
   readonly progressNotifyMs: number;
   readonly autoCompaction: AutoCompaction;
   /** If true, the quota limits only the current values and raises no alarm, and the leader compacts old revisions. etcd does neither. */

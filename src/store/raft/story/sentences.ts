@@ -8,6 +8,7 @@ export const listNames = (names: readonly string[]): string => CONJUNCTION.forma
 const LEADER_LOSSES: Readonly<Record<EventOf<"leaderLost">["reason"], (leader: string) => string>> = {
   timeout: (leader) => `timed out: its leader ${leader} had been silent for too long`,
   connectionClosed: (leader) => `saw the connection to its leader ${leader} close`,
+  suspected: (leader) => `suspected its leader ${leader}, whose heartbeat was unusually late`,
   leaderSteppedDown: (leader) => `was told by its leader ${leader} that it steps down`,
   newerTerm: (leader) => `left its leader ${leader}, because a newer term has begun`,
 };
