@@ -166,3 +166,10 @@ test("a lazy map computes what is read, once", () => {
   expect(compiled.kind === "program" && evaluate(compiled.program, { variables })).toMatchObject({ value: true });
   expect(computed).toBe(1);
 });
+
+test("format writes a huge double without an exponent", () => {
+  const compiled = compile("'%.2f %.0f'.format([1e21, -1e21])", environment({ variables: {} }));
+  expect(compiled.kind === "program" && evaluate(compiled.program, {})).toMatchObject({
+    value: "1,000,000,000,000,000,000,000.00 -1,000,000,000,000,000,000,000",
+  });
+});

@@ -119,9 +119,12 @@ function special(value: number): string | undefined {
   return Number.isFinite(value) ? undefined : value > 0 ? "∞" : "-∞";
 }
 const DIGITS_MAX = 100;
+/** From this number on, JavaScript's `toFixed` writes an exponent. */
+const EXPONENT_FORM_MIN = 1e21;
 /** Halves are rounded to even, as Go does it. */
 function toFixed(value: number, precision: number): string {
   const digits = Math.min(precision, DIGITS_MAX);
+  if (Math.abs(value) >= EXPONENT_FORM_MIN) return `${BigInt(value)}${(0).toFixed(digits).slice(1)}`;
   const rounded = value.toFixed(digits);
   const exact = value.toFixed(DIGITS_MAX);
   const cut = exact.length - (DIGITS_MAX - digits);

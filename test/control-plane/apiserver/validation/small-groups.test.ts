@@ -55,6 +55,11 @@ describe("storage", () => {
       'allowedTopologies[1].matchLabelExpressions: Duplicate value: ""',
     ]);
   });
+  test("an empty topology is refused", () => {
+    expect(classes.created(storageClass({ allowedTopologies: [{}] }))).toEqual([
+      'allowedTopologies[0].matchLabelExpressions: Duplicate value: ""',
+    ]);
+  });
   test("a class stays, but for its topologies", () => {
     expect(classes.updated(storageClass({ allowedTopologies: [zones("a")] }), storageClass({}))).toEqual([]);
     expect(classes.updated(storageClass({ parameters: { a: "b" }, reclaimPolicy: "Retain" }), storageClass({}))).toEqual([

@@ -62,7 +62,9 @@ function topologyErrors(o: KubeObject): Errors {
   const senses = terms.map((term) => sortedJson(termSense(term)));
   return terms.flatMap((term, i) => {
     const path = `allowedTopologies[${i}].matchLabelExpressions`;
-    return [...termErrors(term, path), ...(isRepeat(senses, i) ? [duplicate(path, "")] : NONE)];
+    // Kubernetes compares each term with a list that begins with empty terms, so it reports an empty one as a duplicate.
+    const isDuplicate = isRepeat(senses, i) || objects(term, "matchLabelExpressions").length === 0;
+    return [...termErrors(term, path), ...(isDuplicate ? [duplicate(path, "")] : NONE)];
   });
 }
 const topologyWarnings = (o: KubeObject): readonly string[] =>

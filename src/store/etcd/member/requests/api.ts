@@ -226,8 +226,8 @@ export class MemberApi implements EtcdApi {
   // ---------------------------------------------------------------- leases
 
   async leaseGrant(context: CallContext, request: LeaseGrantRequest): Promise<WithHeader<LeaseGrantResult>> {
-    if (request.ttl > LEASE_TTL_MAX_SECONDS) throw new EtcdError("leaseTtlTooLarge");
     await this.#gate.somebody(context);
+    if (request.ttl > LEASE_TTL_MAX_SECONDS) throw new EtcdError("leaseTtlTooLarge");
     for (;;) {
       const id = request.id === 0n ? this.#randomLease() : request.id;
       const least = this.#member.state.members.limits?.leaseTtlMinSeconds ?? 0;
