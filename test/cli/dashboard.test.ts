@@ -28,3 +28,11 @@ test.each([
   expect(out.print).toHaveBeenCalledWith(expect.stringContaining("http://127.0.0.1:6480/#"));
   expect(out.complain.mock.calls.flat()).toEqual(warnings);
 });
+
+test("dashboard says that masters without an API have none", async () => {
+  const dataDir = folderFor("trimast-dashboard-");
+  const { spec, origin } = await resolveMasterSettings({});
+  const masters = spec.masters.map(({ apiUrl, ...storeOnly }) => storeOnly);
+  writeFileSync(join(dataDir, "cluster.json"), JSON.stringify({ formatVersion: 1, spec: { ...spec, masters }, origin, masters: [] }));
+  await expect(dashboard({ dataDir }, {} as Out)).rejects.toThrow("its masters serve no API");
+});

@@ -1,4 +1,4 @@
-import { verdictOf } from "../../cluster/members/index.ts";
+import { isAnyMasterUp, verdictOf } from "../../cluster/members/index.ts";
 import { dashboardLink } from "../../cluster/processes/index.ts";
 import { fixFor } from "../../cluster/settings/index.ts";
 import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.ts";
@@ -17,11 +17,13 @@ export interface DashboardFlags {
 /** Prints a link that opens the dashboard, once. */
 export async function dashboard(flags: DashboardFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  requireClusterFile(dataDir);
+  const { spec } = requireClusterFile(dataDir);
+  if (spec.masters.every(({ apiUrl }) => apiUrl === undefined))
+    throw new CliError("TE0505", "this cluster has no dashboard, because its masters serve no API", { fix: fixFor("storeOnly") });
   const link = dashboardLink(dataDir);
   if (link === undefined) throw new CliError("TE0505", "this cluster has no dashboard");
   const view = await observeLocalCluster(dataDir);
-  if (view.quorum.up === 0) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
+  if (!isAnyMasterUp(view)) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   if (verdictOf(view) !== "quorum")
     out.complain(warn(out.errorStyle, addDataDirToHint("this link works only once the quorum is back   details: trimast status", dataDir)));
   out.print(link);

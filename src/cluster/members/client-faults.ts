@@ -15,6 +15,7 @@ import {
 } from "../../faults/table/index.ts";
 import { ControlRefused, controlPost } from "../control/index.ts";
 import { ownedPath } from "../directory/index.ts";
+import { UNANSWERED_SEND_MS } from "./limits.ts";
 import type { ClusterView, MemberView } from "./view.ts";
 
 // A client fault is an error that is injected into the requests of one user, such as a failed write or an expired
@@ -36,8 +37,11 @@ const CONNECTION_FAULT_ALTERNATIVES: Partial<Record<FaultKind, string>> = {
   goaway: `${REASON_USER_UNTRACKED}. For all clients of a master: trimast partition NAME (its API sends GOAWAY), or trimast restart NAME`,
 };
 
-const sendToInjector = ({ process }: MemberView, request: InjectorRequest): Promise<InjectorResponse> =>
-  controlPost<InjectorResponse>(process?.socket ?? "", "/clients", request);
+const sendToInjector = (
+  { process }: MemberView,
+  request: InjectorRequest,
+  options: { readonly timeoutMs?: number } = {},
+): Promise<InjectorResponse> => controlPost<InjectorResponse>(process?.socket ?? "", "/clients", request, options);
 const runningMembers = ({ members }: ClusterView): readonly MemberView[] => members.filter(({ state }) => state === "running");
 
 /** Returns the active client faults, merged over all masters. */
@@ -130,8 +134,14 @@ function describeInjectorError(master: string, error: unknown): string {
   return error instanceof ControlRefused ? message : `${master} did not respond: ${message}`;
 }
 
+/** A paused master gets the request too. It waits in that master's socket, and ends the fault when the master is resumed. */
 export async function endClientFault(view: ClusterView, id: string): Promise<void> {
-  await Promise.allSettled(runningMembers(view).map((master) => sendToInjector(master, { kind: "end", id })));
+  const masters = view.members.filter(({ state, process }) => process !== undefined && state !== "down" && state !== "removed");
+  await Promise.allSettled(
+    masters.map((master) =>
+      sendToInjector(master, { kind: "end", id }, master.state === "running" ? {} : { timeoutMs: UNANSWERED_SEND_MS }),
+    ),
+  );
 }
 
 /**

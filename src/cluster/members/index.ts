@@ -48,6 +48,7 @@ export {
   clusterMembers,
   computeQuorum,
   hasQuorum,
+  isAnyMasterUp,
   isHealthy,
   isSameMember,
   isUnreachableRemote,

@@ -16,3 +16,5 @@ export const LAG_ENTRIES_MAX = 5_000;
 export const SLOW_SYNC_MS = 100;
 /** How long a master may take to respond again after SIGCONT. */
 export const RESUME_MS_MAX = 30_000;
+/** A request to a master that cannot respond now has this long to reach its socket. */
+export const UNANSWERED_SEND_MS = 1_000;

@@ -58,7 +58,9 @@ export function computeQuorum(members: readonly MemberView[]): Quorum {
   };
 }
 
-const groupOf = (one: Voter, among: readonly Voter[]): number => among.filter((other) => other === one || reaches(one, other)).length;
+/** Counts the voters that can store a write together with this one, which needs a working disk itself. */
+const groupOf = (one: Voter, among: readonly Voter[]): number =>
+  hasNoDisk(one) ? 0 : among.filter((other) => other === one || reaches(one, other)).length;
 const largest = (among: readonly Voter[]): number => Math.max(0, ...among.map((one) => groupOf(one, among)));
 
 /**
@@ -109,6 +111,9 @@ const isWhole = ({ view }: Voter): boolean =>
 /** A member with a stalled disk acknowledges no entry, so it does not count towards a majority. */
 const hasNoDisk = ({ view }: Voter): boolean => view?.status?.sickness === "diskStalled" || view?.status?.ownFaults?.disk?.kind === "hang";
 
+/** A master that runs may still not count in `quorum.up`, for example if its disk hangs. */
+export const isAnyMasterUp = ({ members }: Pick<ClusterView, "members">): boolean => members.some(isUp);
+
 const isUp = ({ state }: MemberView): boolean => state === "running" || state === "connected";
 
 export function votersOf(members: readonly MemberView[], reported: readonly ClusterMember[] | undefined): readonly Voter[] {
@@ -154,6 +159,6 @@ export function isHealthy({ quorum, members }: { readonly quorum: Quorum; readon
   return (
     quorum.leader !== null &&
     listAlarms({ members }).length === 0 &&
-    voters.every((voter) => voter.isUp && isWhole(voter) && !hasNoDisk(voter) && groupOf(voter, voters) === voters.length)
+    voters.every((voter) => voter.isUp && isWhole(voter) && groupOf(voter, voters) === voters.length)
   );
 }

@@ -64,8 +64,14 @@ const ADVICE = {
     master: "give the masters `apiserver` addresses in their configuration, and restart them",
     other: "specify the directory of a cluster that serves the API: --data-dir DIR",
   }),
+  /** The masters run only the store. */
+  storeOnly: () => ({
+    up: "for a dashboard, start a cluster without --roles store; to look at this one: trimast status",
+    worker: ON_A_MASTER,
+    other: "give the masters `apiserver` addresses in their configuration, and restart them",
+  }),
   noDashboard: () => ({
-    up: "remove `dashboard: off` from the spec, make sure that the masters have the role apiserver, and run trimast up",
+    up: "remove `dashboard: off` from the spec, and run trimast up",
     worker: ON_A_MASTER,
     other: "set spec.dashboard in the settings of masters that serve the API, and restart them",
   }),

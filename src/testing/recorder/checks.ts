@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { hasQuorum } from "../../cluster/members/index.ts";
+import { hasQuorum, isAnyMasterUp } from "../../cluster/members/index.ts";
 import { fixFor } from "../../cluster/settings/index.ts";
 import { OperationError } from "../../operations/base/index.ts";
 import { observeLocalCluster } from "../../operations/observe/index.ts";
@@ -15,10 +15,10 @@ export function assertFileDoesNotExist(path: string): void {
  * immediately. A live recording can wait for a quorum.
  */
 export async function checkRecordable(dataDir: string, file: string, { needsQuorum }: { readonly needsQuorum: boolean }): Promise<void> {
-  const { quorum } = await observeLocalCluster(dataDir);
+  const view = await observeLocalCluster(dataDir);
   // Even a live recording needs at least one running master (control-plane process).
-  if (!needsQuorum && quorum.up === 0)
+  if (!needsQuorum && !isAnyMasterUp(view))
     throw new OperationError("notRunning", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   assertFileDoesNotExist(file);
-  if (needsQuorum && !hasQuorum(quorum)) throw new OperationError("noQuorum", "the cluster has no quorum");
+  if (needsQuorum && !hasQuorum(view.quorum)) throw new OperationError("noQuorum", "the cluster has no quorum");
 }
