@@ -4,6 +4,7 @@ import { judgePage } from "../../lib/wire/http/index.ts";
 import { jsonAnswer, refusal } from "./answers.ts";
 import { Door, type DoorParts } from "./door/index.ts";
 import { type FeedParts, Feeds } from "./feeds/index.ts";
+import { parseManifests } from "./manifests.ts";
 import { Pages } from "./pages.ts";
 import { endWithSession } from "./session-streams.ts";
 
@@ -49,6 +50,7 @@ export class Dashboard {
     if (pass instanceof Error) return refusal(503, `this master cannot check the session now: ${pass.message}`);
     if (typeof pass !== "function") return refusal(401, pass.why);
     if (path === "/session") return jsonAnswer(200, {});
+    if (path === "/manifests") return parseManifests(request);
     if (path !== "/feed" && !OF_API.test(path)) return refusal(404, "there is no such page");
     const response = path === "/feed" ? this.#feeds.open(request, pass) : await this.#parts.ask(pass(request));
     const isValid = async (): Promise<boolean> => {

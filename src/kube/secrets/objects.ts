@@ -43,6 +43,23 @@ export function hideSecretValues<T>(value: T, path = ""): T {
   return Object.fromEntries(fields) as T;
 }
 
+/** People put passwords into a container's variables and command line, and kubectl keeps a copy of those in an annotation. */
+const isContainerInput = (path: string): boolean =>
+  (path.includes(".env[") && path.endsWith("].value")) ||
+  path.includes(".args[") ||
+  path.includes(".command[") ||
+  path.endsWith("/last-applied-configuration");
+
+/** Copies any object, or its field at `path`, with `HIDDEN` in place of what containers are started with. The variables' names stay. */
+export function hideContainerInputs<T>(value: T, path = ""): T {
+  if (typeof value !== "object" || value === null) return value !== undefined && isContainerInput(path) ? (HIDDEN as T) : value;
+  if (Array.isArray(value)) return value.map((item) => hideContainerInputs(item, `${path}[]`)) as T;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, hideContainerInputs(inner, `${path}.${key}`)])) as T;
+}
+
+/** A refusal can quote a whole pod template, as JSON or in Go's notation. */
+export const quotesContainerInputs = (message: string): boolean => /\b(?:env|args|command)\\*"?:/i.test(message);
+
 const SECRETS_PREFIX = "/registry/secrets/";
 /** An API server can use another prefix in the store. A Secret then still begins with one of these, as protobuf or as JSON. */
 const STORED_SECRET_HEADS = ["k8s\0\n\f\n\x02v1\x12\x06Secret", '{"kind":"Secret","apiVersion":"v1"', '{"apiVersion":"v1","kind":"Secret"'];

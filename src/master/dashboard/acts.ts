@@ -113,7 +113,8 @@ function toFault(view: ClusterView, { act, name, delayMs = SLOW_MS, peer }: Aske
   }
 }
 
-function throwIfHarmful(dataDir: string, view: ClusterView, act: MasterActionName, fault: MasterFault): void {
+/** Throws a warning if the fault would stop writes or end the page. */
+export function throwIfHarmful(dataDir: string, view: ClusterView, act: MasterActionName, fault: MasterFault): void {
   const running = view.members.filter(({ state }) => state === "running").map(({ name }) => name);
   const endsLastMaster = (act === "kill" || act === "pause") && "name" in fault && running.join() === fault.name;
   if (endsLastMaster) {
@@ -125,7 +126,7 @@ function throwIfHarmful(dataDir: string, view: ClusterView, act: MasterActionNam
   }
   if (stopsWrites(view, fault))
     throw new ConfirmationNeededError(
-      `The other masters have no quorum, so this stops all writes${act === "restart" ? " until it is back" : ""}.`,
+      `${view.quorum.members === 1 ? "There is no other master" : "The other masters have no quorum"}, so this stops all writes${act === "restart" ? " until it is back" : ""}.`,
     );
 }
 

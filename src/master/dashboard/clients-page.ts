@@ -11,7 +11,7 @@ import {
 import { type ClientsFrame, type FaultCommand, toFaultCliArguments } from "../../dashboard/server/feed/index.ts";
 import { type ClientFault, killsClient, validateFault } from "../../faults/table/index.ts";
 import { parseJson } from "../../lib/base/index.ts";
-import { ActionRejectedError } from "./acts.ts";
+import { ActionRejectedError, throwIfHarmful } from "./acts.ts";
 import { runDetachedCli } from "./command.ts";
 import { COMMAND_START_MS_MAX } from "./limits.ts";
 import { observeCluster } from "./quorum.ts";
@@ -53,11 +53,11 @@ export const FAULT_COMMAND_USAGE = `POST {"act": "end", "id": ID}, or {"act": "s
  */
 export function parseFaultCommand(text: string): FaultCommand | undefined {
   try {
-    const { act, id, fault } = parseJson(text) as Readonly<Partial<Record<"act" | "id" | "fault", unknown>>>;
+    const { act, id, fault, onlyIfHarmless } = parseJson(text) as Readonly<Record<string, unknown>>;
     if (act === "end") return typeof id === "string" ? { act, id } : undefined;
     if (act !== "set" || typeof fault !== "object" || fault === null) return undefined;
     const isWellTyped = Object.entries(fault).every(([name, value]) => typeof value === FAULT_FIELD_TYPES[name]);
-    return isWellTyped ? { act, fault: fault as ClientFault } : undefined;
+    return isWellTyped ? { act, fault: fault as ClientFault, onlyIfHarmless: onlyIfHarmless === true } : undefined;
   } catch {
     return undefined;
   }
@@ -73,7 +73,10 @@ export async function applyFaultCommand(dataDir: string, command: FaultCommand):
     throw new ActionRejectedError(
       `faults that kill a process can only be set from the command line: trimast fault --user NAME ${fault.kind} --pid PID`,
     );
-  if (fault.kind === "kill-leader") return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
+  if (fault.kind === "kill-leader") {
+    if (command.onlyIfHarmless) throwIfHarmful(dataDir, view, "kill", { kind: "kill", name: view.quorum.leader ?? "" });
+    return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
+  }
   const { hits } = await setClientFault(view, fault).catch((error: unknown) => {
     throw error instanceof ClientFaultError ? new ActionRejectedError(error.message) : error;
   });

@@ -1,5 +1,15 @@
 import { encryptedBy } from "../../control-plane/apiserver/index.ts";
-import { type Change, changeOf, type Difference, type HistoryPage, type Value } from "../../dashboard/server/history/index.ts";
+import {
+  type Change,
+  changeOf,
+  type HistoryPage,
+  isFields,
+  type ListKeys,
+  type ShownDifference,
+  type Value,
+} from "../../dashboard/server/history/index.ts";
+import { parseApiVersion } from "../../kube/meta/index.ts";
+import { kindSchema, type Schema } from "../../kube/schema/index.ts";
 import { hideSecretValues } from "../../kube/secrets/index.ts";
 import { asBuffer, type Bytes, parseJson, utf8, utf8Text } from "../../lib/base/index.ts";
 import { type EtcdApi, prefixEnd, type WatchEvent, type WatchResponse, type WatchStream } from "../../store/etcd/api/index.ts";
@@ -57,10 +67,28 @@ function changeIn({ type, kv, prevKv }: WatchEvent): Change | undefined {
   if (NOISE.test(utf8Text(kv.key))) return undefined;
   // If a change encrypts or decrypts an object, only one side is readable: it would look like a new or a deleted object.
   if (encryptedBy(kv.value) !== undefined || (prevKv !== undefined && encryptedBy(prevKv.value) !== undefined)) return undefined;
-  const change = changeOf(kv.modRevision, objectIn(prevKv?.value), type === "put" ? objectIn(kv.value) : undefined);
+  const [before, after] = [objectIn(prevKv?.value), type === "put" ? objectIn(kv.value) : undefined];
+  const change = changeOf(kv.modRevision, before, after, listKeysOf(after));
+  // At the compacted revision the store has forgotten the previous value, and the write would look like a creation.
+  if (change?.how === "created" && kv.version > 1) return { ...change, how: "changed", by: "", atMs: 0 };
   return change?.kind === "Secret" ? { ...change, what: change.what.map(withoutValues) } : change;
 }
-const withoutValues = ({ path, before, after }: Difference): Difference => ({
+
+/** The lists of custom resources are summarized by position. The page compares them by their schema when a change is opened. */
+const listKeysOf =
+  (object: Value | undefined): ListKeys =>
+  (path) => {
+    const version = isFields(object) ? parseApiVersion(String(object["apiVersion"])) : undefined;
+    let schema: Schema | undefined =
+      version && isFields(object) ? kindSchema({ ...version, kind: String(object["kind"]) })?.root : undefined;
+    for (const step of path) {
+      if (schema?.kind === "object") schema = schema.fields.get(step)?.schema;
+      else schema = schema?.kind === "list" ? schema.items : schema?.kind === "map" ? schema.values : undefined;
+    }
+    return schema?.kind === "list" ? schema.keys : [];
+  };
+
+const withoutValues = ({ path, before, after }: ShownDifference): ShownDifference => ({
   path,
   ...(before !== undefined && { before: hideSecretValues(before, path) }),
   ...(after !== undefined && { after: hideSecretValues(after, path) }),

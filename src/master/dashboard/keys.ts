@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { encryptedBy } from "../../control-plane/apiserver/index.ts";
 import {
   FEED_LIMITS,
+  isReadableText,
   type KeyEntry,
   type KeyHistory,
   type KeyLevel,
@@ -99,7 +100,7 @@ function stateOf({ modRevision, version, lease, value }: KeyValue): KeyState {
   const by = encryptedBy(value);
   if (by !== undefined) return { ...state, value: `encrypted as ${by}`, isEncrypted: true };
   const bytes = asBuffer(value);
-  const isBinary = !isUtf8(bytes);
+  const isBinary = !isUtf8(bytes) || !isReadableText(bytes.toString("utf8"));
   const whole = bytes.toString(isBinary ? "base64" : "utf8");
   return {
     ...state,

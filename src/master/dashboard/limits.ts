@@ -9,6 +9,8 @@ export const DASHBOARD_LIMITS: ListenerLimits = {
   idleMs: 90_000,
   silenceMs: 30_000,
   pingMs: 15_000,
+  // Store names a key in the URL, where one byte may take six characters.
+  headBytesMax: 1024 * 1024,
   bodyBytesMax: 3 * 1024 * 1024,
   bodyAheadBytes: 64 * 1024,
   gzipBytesMin: 1_400,

@@ -11,6 +11,7 @@ import {
   SLOW_WRITE,
 } from "../../dashboard/server/feed/index.ts";
 import type { Sources } from "../../dashboard/server/index.ts";
+import { StatusError } from "../../kube/meta/index.ts";
 import { encodeJson, parseJson, utf8, utf8Text } from "../../lib/base/index.ts";
 import type { BytesResponse } from "../../lib/http/types.ts";
 import type { EtcdApi } from "../../store/etcd/api/index.ts";
@@ -84,6 +85,7 @@ export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
       return node === undefined ? undefined : await order(actOnNode, at, node, utf8Text(await request.body()));
     } catch (error) {
       if (error instanceof ConfirmationNeededError) return refused(409, error.message, NEEDS_CONFIRMATION);
+      if (error instanceof StatusError && error.status.code === 404) return refused(404, error.message, "NotFound");
       return refused(error instanceof ActionRejectedError || error instanceof FaultRefused ? 409 : 500, (error as Error).message);
     }
   };

@@ -11,8 +11,16 @@ import { hasBrowser, openBrowser } from "../../kit/page.ts";
 import { until } from "../../kit/until.ts";
 import { missingForContainers, testImage } from "../../node/containers/machine.ts";
 
+const preferring = (node: string) => ({
+  nodeAffinity: {
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      { weight: 100, preference: { matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] } },
+    ],
+  },
+});
+
 test.skipIf(lacks(missingUnless(hasBrowser, "chromium"), missingForContainers()))(
-  "logs, a terminal and the buttons of a container node",
+  "logs, a terminal, a drain and the buttons of a container node",
   async () => {
     const image = join(folderFor("trimast-page-"), "image.tar");
     writeFileSync(image, testImage());
@@ -45,6 +53,19 @@ test.skipIf(lacks(missingUnless(hasBrowser, "chromium"), missingForContainers())
     await until("kubectl reads what was typed", async () => (await api.kubectl("exec", "real", "--", "cat", "/etc/note")) === "typed\n");
 
     const node = await api.kubectl("get", "pod", "real", "-o", "jsonpath={.spec.nodeName}");
+    const template = { metadata: { labels: { app: "moves" } }, spec: { ...spec, affinity: preferring(node) } };
+    const set = { metadata: { name: "moves" }, spec: { selector: { matchLabels: { app: "moves" } }, template } };
+    await api.request("POST", "/apis/apps/v1/namespaces/default/replicasets", set);
+    const placeOfMoving = () =>
+      api.kubectl("get", "pods", "-l", "app=moves", "-o", "jsonpath={.items[?(@.status.phase=='Running')].spec.nodeName}");
+    await until("the second pod runs on the same node", async () => (await placeOfMoving()) === node);
+    await page.evaluate(`location.hash = "#/objects/nodes/-/${node}"`);
+    await page.getByRole("button", { name: "Drain" }).click();
+    await page.getByText(`This evicts the pods of ${node}`).waitFor();
+    await page.getByRole("button", { name: "Drain" }).click();
+    await page.getByText(`${node} is drained, but for 1 pod that nothing would make again: real`).waitFor();
+    await until("it runs on the other node", async () => !["", node].includes(await placeOfMoving()));
+
     await page.getByRole("link", { name: "Quorum", exact: true }).click();
     const nodes = page.getByRole("region", { name: "Nodes that run containers" });
     await nodes.getByRole("button", { name: `Kill ${node}`, exact: true }).click();

@@ -1,28 +1,59 @@
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { diff } from "../../../src/dashboard/ui/explorer/edit/diff.ts";
-import { merge } from "../../../src/dashboard/ui/explorer/edit/merge.ts";
+import { merge, toPatch } from "../../../src/dashboard/ui/explorer/edit/merge.ts";
 import { pathAt } from "../../../src/dashboard/ui/explorer/edit/place.ts";
-import { lineOf, readYaml, writeYaml } from "../../../src/dashboard/ui/explorer/edit/yaml.ts";
+import { lineOf, lineOfSyntaxError, writeYaml } from "../../../src/dashboard/ui/explorer/edit/yaml.ts";
 import { runsIn } from "../../../src/dashboard/ui/parts/ansi.ts";
-import { encodeJson } from "../../../src/lib/base/json/index.ts";
+import { diff } from "../../../src/dashboard/ui/parts/text-diff.ts";
+import { summarizeSides } from "../../../src/dashboard/ui/time/values.ts";
+import { parseManifestDocuments } from "../../../src/kube/schema/index.ts";
+import { RUN_SEED } from "../../kit/seeds.ts";
 
 describe("YAML in the page", () => {
-  test("values survive the way through the editor, long numbers too", () => {
-    const json =
-      '{"long":9223372036854775807,"yes":"yes","time":"2026-01-02T03:04:05Z","clock":"12:30","zero":"010","lines":"a\\nb\\n","n":1.5,"none":null}';
-    const object = readYaml(json);
-    if (object.kind === "wrong") throw new Error(object.message);
-    const again = readYaml(writeYaml(object.value));
-    expect(again.kind === "object" && encodeJson(again.value)).toBe(json);
+  test("what the editor writes is read back unchanged by the client's parser", async () => {
+    const words = [
+      "<<",
+      " ",
+      "\n",
+      "\t",
+      "\r",
+      "a",
+      "yes",
+      "n",
+      "~",
+      "0",
+      "1",
+      "0o7",
+      "0X1",
+      "e3",
+      "_",
+      ".",
+      "-",
+      ":",
+      "#",
+      "=",
+      "\u2028",
+      "\u0085",
+      "2026-01-02",
+    ];
+    const text = fc.array(fc.constantFrom(...words), { maxLength: 4 }).map((parts) => parts.join(""));
+    const leaf = fc.oneof(text, text, fc.constantFrom(2n ** 63n - 1n, 1.5, 1e-7, null, true));
+    await fc.assert(
+      fc.property(fc.dictionary(text, fc.oneof(leaf, fc.array(leaf, { maxLength: 2 })), { maxKeys: 3, noNullPrototype: true }), (data) => {
+        expect(parseManifestDocuments(writeYaml({ data }))).toEqual([{ data }]);
+      }),
+      { seed: RUN_SEED, numRuns: 300, examples: [[{ "<<": { a: 1 } as never, blank: " \n" }]] },
+    );
   });
-  test("it reads what kubectl reads: YAML 1.1 without its times", () => {
-    const read = readYaml("a: yes\nb: 12:30\nc: 2026-01-02\n");
-    expect(read.kind === "object" && encodeJson(read.value)).toBe('{"a":true,"b":"12:30","c":"2026-01-02"}');
+  test.each([
+    ["a: 1\nb: [\nc: 2\n", 4],
+    ["a: 1\n---\nb: 1\nc: !!int x\n", 2],
+  ])("what is wrong in %j has its line", (text, line) => {
+    const read = () => parseManifestDocuments(text);
+    expect(read).toThrow(expect.toSatisfy(({ message }: Error) => lineOfSyntaxError(text, message) === line));
   });
-  test("what is wrong has its line", () => {
-    expect(readYaml("a: 1\nb: [\nc: 2\n")).toMatchObject({ kind: "wrong", line: 3 });
-    expect(readYaml("- a\n")).toMatchObject({ kind: "wrong", line: 1 });
-  });
+  test("a field of a later object has its line in the whole text", () =>
+    expect(lineOf("---\n# nothing\n--- # one\na: 1\n---\nitems:\n- a: 1\n- a: 2\n", "items[1].a", 1)).toBe(8));
   const TEXT = "spec:\n  containers:\n    - name: a\n      image: b\n  labels:\n    example.com/x: y\n";
   test.each([
     ["spec.containers[0].image", 4],
@@ -64,6 +95,23 @@ describe("two people change an object", () => {
   });
 });
 
+test("a patch tests and replaces only what differs", () => {
+  const before = { labels: { "a/b": "1", gone: "x" }, list: [1], status: { n: 1 } };
+  expect(toPatch(before, { labels: { "a/b": "2", constructor: null }, list: [1], status: { n: 1 } })).toEqual([
+    { op: "test", path: "/labels/a~1b", value: "1" },
+    { op: "add", path: "/labels/a~1b", value: "2" },
+    { op: "add", path: "/labels/constructor", value: null },
+    { op: "test", path: "/labels/gone", value: "x" },
+    { op: "remove", path: "/labels/gone" },
+  ]);
+});
+
+test("the summary of a change shows where its sides differ", () => {
+  const start = "x".repeat(100);
+  expect(summarizeSides({ path: "", before: `${start}a`, after: `${start}b` })).toMatch(/^…x{15}a → …x{15}b$/);
+  expect(summarizeSides({ path: "", before: 80, after: "80" })).toBe('80 → "80"');
+});
+
 test("a difference shows what changed and a little around it", () => {
   const before = Array.from({ length: 20 }, (_, i) => `line ${i}`);
   const after = before.with(10, "changed").toSpliced(15, 1);
@@ -71,6 +119,7 @@ test("a difference shows what changed and a little around it", () => {
   expect(shown.filter((line) => !line.startsWith("same"))).toEqual(["old line 10", "new changed", "old line 15", "gap"]);
   expect(shown).toHaveLength(14);
   expect(diff("a\n", "a\n")).toEqual([]);
+  expect(diff("a\n", "a")).not.toEqual([]);
 });
 
 test("a log's colours are shown, and all other controls as signs", () => {

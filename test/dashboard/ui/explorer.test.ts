@@ -169,7 +169,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     await text.fill("");
   });
 
-  test("a save that another write has overtaken says that it saved nothing", async () => {
+  test("a save that another write of the same field has overtaken says that it saved nothing", async () => {
     await go("#/objects/configmaps/default/pasted-1/yaml");
     const text = page.getByRole("textbox", { name: "YAML" });
     await until("the text is there", async () => (await text.inputValue()).includes("a: b"));
@@ -177,12 +177,104 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     await page.getByRole("button", { name: "Review changes" }).click();
     await page.getByRole("button", { name: "Save" }).waitFor();
     await api.kubectl("label", "configmap", "pasted-1", "faster=yes");
+    await api.kubectl("patch", "configmap", "pasted-1", "-p", '{"data":{"a":"theirs"}}');
     await page.getByRole("button", { name: "Save" }).click();
     const notice = page.getByRole("paragraph").filter({ hasText: "Nothing was saved" });
     await notice.getByRole("button", { name: "Close" }).click();
     await page.getByRole("button", { name: "Save" }).click();
     await page.getByText("pasted-1 is saved").waitFor();
     expect(await api.kubectl("get", "configmap", "pasted-1", "-o", "jsonpath={.data.a} {.metadata.labels.faster}")).toBe("c yes");
+  });
+
+  const yaml = () => page.getByRole("textbox", { name: "YAML" });
+  const press = (name: string) => page.getByRole("button", { name, exact: true }).click();
+  async function edit(path: string, from: string, to: string): Promise<void> {
+    await go(`#/objects/${path}/yaml`);
+    await until("the text is there", async () => (await yaml().inputValue()).includes(from));
+    await yaml().fill((await yaml().inputValue()).replace(from, to));
+  }
+
+  test("an edit is saved beside a status that moves, alters nothing else, and is not saved by a double click", async () => {
+    const path = "/apis/example.com/v1/namespaces/default/widgets";
+    const odd = { blank: " \n", "<<": { inner: 1 }, octal: "0o17", none: null };
+    const body = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "odd" }, spec: { ...odd, colour: "red" } };
+    await client.json({ method: "POST", path, body });
+    // The first read fails, and is tried again.
+    await page.route(/widgets\?fieldSelector/, (route) => route.abort(), { times: 1 });
+    await edit("widgets.example.com/default/odd", "colour: red", "colour: blue");
+    let moves = 0;
+    const move = () =>
+      client.json({ method: "PATCH", path: `${path}/odd`, contentType: "application/merge-patch+json", body: { status: { n: ++moves } } });
+    // The status moves before each of the editor's writes, so none of them finds the version that was read.
+    const writes = /widgets\/odd\?fieldValidation/;
+    await page.route(writes, (route) => move().then(() => route.continue()));
+    const review = await page.getByRole("button", { name: "Review changes" }).boundingBox();
+    await page.mouse.move((review?.x ?? 0) + 10, (review?.y ?? 0) + 10);
+    for (const clickCount of [1, 2]) {
+      await page.mouse.down({ clickCount });
+      await page.mouse.up({ clickCount });
+      await page.getByRole("button", { name: "Save" }).waitFor();
+    }
+    const read = async () => JSON.parse(await api.kubectl("get", "widget", "odd", "-o", "json"));
+    expect((await read()).spec.colour).toBe("red");
+    expect(await page.locator(".diff :is(.old, .new)").allTextContents()).toEqual([
+      expect.stringContaining("red"),
+      expect.stringContaining("blue"),
+    ]);
+    await press("Save");
+    await page.getByText("odd is saved").waitFor();
+    await page.unroute(writes);
+    const { spec, status } = await read();
+    expect([spec, status]).toEqual([{ ...odd, colour: "blue" }, { n: 2 }]);
+  });
+
+  test("a draft outlasts Undo all, and the deletion of its object", async () => {
+    await edit("widgets.example.com/default/odd", "colour: blue", "colour: precious");
+    await press("Undo all");
+    await expect.poll(() => yaml().inputValue()).toContain("colour: blue");
+    await press("Restore my changes");
+    await api.kubectl("delete", "widget", "odd");
+    await go("#/objects/pods/default/web");
+    await pane("Pod web").waitFor();
+    await go("#/objects/widgets.example.com/default/odd/yaml");
+    expect(await page.getByRole("textbox", { name: "Your draft" }).inputValue()).toContain("colour: precious");
+    await press("Discard them");
+  });
+
+  test("New takes comments, a List and a CRD with its first object, and creates again what was deleted meanwhile", async () => {
+    const names = "{plural: gizmos, kind: Gizmo}";
+    const version = "{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}";
+    const manifest = (last: string): string => `--- # a definition
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: gizmos.example.org}
+spec: {group: example.org, scope: Namespaced, names: ${names}, versions: [${version}]}
+--- # and its first object
+apiVersion: v1
+kind: List
+items:
+- {apiVersion: example.org/v1, kind: Gizmo, metadata: {name: first}}
+- {apiVersion: v1, kind: ConfigMap, metadata: {name: ${last}}}
+`;
+    await go("#/objects/configmaps/+");
+    await yaml().fill(manifest("pasted-1"));
+    await press("Create");
+    await page.getByRole("button", { name: "Line 11" }).waitFor();
+    await api.kubectl("delete", "gizmo", "first");
+    await yaml().fill(manifest("listed"));
+    await press("Create");
+    await page.getByText("Created: Gizmo first, ConfigMap listed").waitFor();
+    await api.kubectl("get", "gizmo/first", "configmap/listed");
+  });
+
+  test("an object opens whatever its name, and bytes that are no text are shown as bytes", async () => {
+    await api.kubectl("create", "clusterrole", "team=a,b", "--verb=get", "--resource=pods");
+    await go("#/objects/clusterroles.rbac.authorization.k8s.io/-/team%3Da%2Cb");
+    await pane("ClusterRole team=a,b").getByText("Created", { exact: true }).waitFor();
+    expect(await pane("ClusterRole team=a,b").innerText()).not.toContain("Unknown:");
+    await client.json({ method: "POST", path: CONFIG_MAPS, body: { metadata: { name: "bytes" }, binaryData: { n: "AAAAAAAAACo=" } } });
+    await go("#/objects/configmaps/default/bytes");
+    await page.getByText("AAAAAAAAACo= (base64").waitFor();
   });
 
   test("Scale begins with the number of the scale subresource, and a deleted kind leaves the menu", async () => {
@@ -263,7 +355,10 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     const budget = { metadata: { name: "held" }, spec: { minAvailable: 1, selector: { matchLabels: { name: "held" } } } };
     await client.json({ method: "POST", path: budgets, body: budget });
     await go("#/objects/nodes//old");
-    await page.getByRole("button", { name: "Drain" }).click();
+    await page.getByRole("button", { name: "Drain" }).dblclick();
+    await page.getByText("This evicts the pods of old").waitFor();
+    expect(await api.kubectl("get", "node", "old", "-o", "jsonpath={.spec.unschedulable}")).toBe("");
+    await press("Drain");
     const left = async () => (await api.kubectl("get", "pods", "--field-selector=spec.nodeName=old", "-o", "name")).trim().split("\n");
     await until("one pod has left", async () => !(await left()).includes("pod/moves"));
     expect(await left()).toEqual(["pod/alone", "pod/belongs-here", "pod/held"]);
@@ -336,6 +431,10 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     const search = page.getByRole("combobox", { name: "Pages, kinds, namespaces and objects" });
     await search.fill("netpol");
     await page.getByRole("option", { name: /^Network policies/ }).waitFor();
+    await search.fill("latecomer");
+    await page.getByText("Nothing has that in its name.").waitFor();
+    await put("latecomer");
+    await page.getByRole("option", { name: "latecomer ConfigMap in default" }).waitFor();
     await search.fill("shop");
     await page.getByRole("option", { name: "shop Deployment in default" }).waitFor();
     expect(await barriersIn(page)).toEqual([]);

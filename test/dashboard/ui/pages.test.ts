@@ -125,23 +125,66 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     await page.getByRole("region", { name: "Objects that are ending" }).getByText("ConfigMap default/held").waitFor();
   });
 
-  test("a fault that the command refuses is refused", async () => {
+  const putKey = (key: string, value: string | Buffer, lease?: number) =>
+    callStore("kv/put", { key: btoa(key), value: Buffer.from(value).toString("base64"), lease });
+  const callStore = (path: string, body: object) =>
+    fetch(`${readClusterFile(api.directory)?.spec.masters[0]?.advertiseClientUrls?.[0]}/v3/${path}`, {
+      method: "POST",
+      body: JSON.stringify(body),
+    });
+
+  test("Store follows a key and its lease, whatever the key's length and the value's bytes", async () => {
+    const name = "long".repeat(5_000);
+    await callStore("lease/grant", { ID: 0xabcdef, TTL: 600 });
+    await putKey(name, Buffer.of(0, 0, 0, 0, 0, 0, 0, 42), 0xabcdef);
+    await page.evaluate(`location.hash = "#/store?key=${name}"`);
+    const value = page.getByRole("region", { name: "Key", exact: true }).locator("pre");
+    await value.getByText("AAAAAAAAACo=").waitFor();
+    const lease = page.getByRole("region", { name: "Leases" }).getByText(/abcdef$/);
+    await lease.waitFor();
+    const deep = "[".repeat(3_000) + "]".repeat(3_000);
+    await putKey(name, deep);
+    await callStore("lease/revoke", { ID: 0xabcdef });
+    await expect.poll(() => value.textContent(), { timeout: 60_000 }).toBe(deep);
+    await lease.waitFor({ state: "detached" });
+  });
+
+  test("Why follows a pod from before it exists, says how old its costly answer is, and lists a write that was not found", async () => {
+    const response = page.waitForResponse(/trimast\/why/);
+    await page.evaluate('location.hash = "#/why?pod=default/later"');
+    expect((await response).status()).toBe(404);
+    await api.kubectl("run", "later", "--image=a");
+    await expect(api.kubectl("-n", "missing", "create", "configmap", "x")).rejects.toThrow("not found");
+    await page.getByRole("region", { name: "Refused writes" }).getByText('namespaces "missing" not found').waitFor();
+    await page
+      .getByRole("region", { name: "Objects that are ending" })
+      .getByText(/^As of /)
+      .waitFor();
+    await page.getByRole("heading", { name: /^default\/later is on / }).waitFor();
+  });
+
+  test("a single master is offered no network faults, and its hanging disk stops writes, as status says too", async () => {
     await page.getByRole("link", { name: "Quorum", exact: true }).click();
-    for (const [button, reason, ...command] of [
-      ["Cut off", "a partition has masters on both sides", "partition", "m1"],
-      ["Slow down", "a single master has no peers", "slow", "m1", "200ms"],
-    ] as const) {
-      await expect(api.trimast(...command)).rejects.toThrow(reason);
-      await page.getByRole("button", { name: button }).click();
-      await page.getByText(reason).waitFor();
-      await page.getByRole("button", { name: "Close" }).click();
-    }
+    const hang = page.getByRole("button", { name: "Hang disk" });
+    await hang.dblclick();
+    await page.getByText("There is no other master, so this stops all writes.").waitFor();
+    expect(await page.getByRole("button", { name: /Cut off|Slow down/ }).count()).toBe(0);
+    expect(await api.trimast("status")).not.toContain("hangs");
+    await hang.click();
+    await page.getByText("0 of 1 masters, no quorum").waitFor();
+    await expect(api.trimast("status")).rejects.toMatchObject({ stdout: expect.stringContaining("NO QUORUM. Writes time out") });
+    expect(await api.trimast("dashboard")).toContain("/#");
+    await page.getByRole("button", { name: "Heal all" }).click();
+    await page.getByText("1 of 1 masters").waitFor();
   });
 
   test("requests, with the reason of a refusal", async () => {
     await page.getByRole("link", { name: "Requests" }).click();
     const refused = page.getByRole("region", { name: "Refused" }).getByRole("listitem").filter({ hasText: "Not A Name" });
     await refused.getByText("POST /api/v1/namespaces/default/configmaps").waitFor();
+    const list = page.getByRole("region", { name: "Refused" });
+    await list.getByText("POST /api/v1/namespaces/missing/configmaps").waitFor();
+    expect((await list.boundingBox())?.y).toBeLessThan(400);
   });
 
   test("a report of a fault holds no values of config maps and secrets, not even in refusals", async () => {
@@ -152,9 +195,17 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
         ),
       );
     await api.kubectl("patch", "secret", "db", "--patch", '{"metadata":{"labels":{"newest":"change"}}}');
+    await api.kubectl("create", "deployment", "app", "--image=a", "--replicas=0");
+    for (const value of ["plain-one", "plain-two"]) await api.kubectl("set", "env", "deployment/app", `DB_PASSWORD=${value}`);
+    const wrong = {
+      spec: { replicas: "x", template: { spec: { containers: [{ name: "a", env: [{ name: "PW", value: "plain-three" }] }] } } },
+    };
+    await expect(api.kubectl("patch", "deployment", "app", "--patch", JSON.stringify(wrong))).rejects.toThrow();
     await page.getByRole("link", { name: "Doctor" }).click();
+    let downloads = 0;
+    page.on("download", () => downloads++);
     const saved = page.waitForEvent("download");
-    await page.getByRole("button", { name: "Save the report" }).click();
+    await page.getByRole("button", { name: "Save the report" }).dblclick();
     const parts: Buffer[] = [];
     for await (const part of await (await saved).createReadStream()) parts.push(part as Buffer);
     const text = Buffer.concat(parts).toString("utf8");
@@ -165,6 +216,13 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     expect(JSON.stringify(report)).not.toContain("unreadable");
     expect(text).not.toContain("users' text");
     expect(findMarkers(text)).toEqual([]);
+    expect(text).toContain("env[DB_PASSWORD].value");
+    expect(text).not.toMatch(/plain-(one|two|three)/);
+    expect(downloads).toBe(1);
+
+    await page.route(/trimast\/history/, (route) => route.abort(), { times: 1 });
+    await page.getByRole("button", { name: "Save the report" }).click();
+    await page.getByRole("paragraph").filter({ hasText: "these parts could not be read: history" }).getByRole("button").click();
   });
 
   test("nobody is kept out of any page, and a phone shows all of them", async () => {
@@ -221,7 +279,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
       );
       await page.getByRole("searchbox").fill("picky");
       await changes()
-        .getByRole("button", { name: /spec.tolerations\[k\]/ })
+        .getByRole("button", { name: /spec.tolerations\[\d\]/ })
         .click();
       await expect.poll(() => page.getByRole("dialog").textContent()).toContain('"tolerationSeconds": 9223372036854775807');
       await page.getByRole("button", { name: "Close" }).click();
@@ -235,6 +293,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
       const revision = await api.kubectl("get", "configmap", "settings", "--output=jsonpath={.metadata.resourceVersion}");
       await page.getByRole("slider").fill(revision);
       await then().getByText("hostile").waitFor();
+      expect(await then().getByRole("columnheader", { name: "Age", exact: true }).count()).toBe(0);
       await page.getByRole("button", { name: "Back to now" }).click();
       await then().getByText("hostile").waitFor({ state: "detached" });
     });
@@ -248,6 +307,47 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
       await page.getByText("onerror=document.title").waitFor();
       expect(await page.title()).toBe("Time machine · Trimast");
       await page.getByRole("button", { name: "Close" }).click();
+    });
+
+    async function open(filter: string, name: RegExp) {
+      await page.getByRole("searchbox").fill(filter);
+      await changes().getByRole("button", { name }).first().click();
+      return page.getByRole("dialog");
+    }
+
+    test("a click on a deletion shows what was deleted", async () => {
+      const dialog = await open("hostile", /deleted ConfigMap hostile/);
+      await dialog.getByText("What was deleted").waitFor();
+      await dialog.getByText("onerror=document.title").waitFor();
+      await page.keyboard.press("Escape");
+    });
+
+    test("a click on a change shows all of it, by the schema's keys and down to the line, also on a phone", async () => {
+      const script = (third: string) => ["one", "two", third, "four"].map((word) => word.repeat(20)).join("\n");
+      const mounts = (isReadOnly: boolean) => [
+        { name: "v", mountPath: "/a", readOnly: isReadOnly },
+        { name: "v", mountPath: "/b" },
+      ];
+      const write = (order: string[], third: string, isReadOnly: boolean) => {
+        const containers = [{ name: "a", image: "a", args: [script(third)], volumeMounts: mounts(isReadOnly) }];
+        const spec = { containers, initContainers: order.map((name) => ({ name, image: "a" })), volumes: [{ name: "v", emptyDir: {} }] };
+        return api.kubectl("patch", "deployment", "app", "--type=merge", "--patch", JSON.stringify({ spec: { template: { spec } } }));
+      };
+      await write(["x", "y"], "old", false);
+      await write(["y", "x"], "new", true);
+      const dialog = await open("Deployment app", /volumeMounts\[\/a\]\.readOnly/);
+      const fields = dialog.getByRole("table").first().getByRole("rowheader");
+      await fields.first().waitFor();
+      expect((await fields.allTextContents()).map((path) => path.replace("spec.template.spec.", "")).sort()).toEqual([
+        "containers[a].args[0]",
+        "containers[a].volumeMounts[/a].readOnly",
+        "initContainers (order)",
+      ]);
+      expect(await dialog.locator(".diff .new").allTextContents()).toEqual([`+ added: ${"new".repeat(20)}`]);
+      await page.setViewportSize({ width: 360, height: 740 });
+      expect(await page.evaluate('((d) => d.scrollWidth - d.clientWidth)(document.querySelector("dialog.object"))')).toBe(0);
+      await page.setViewportSize({ width: 1280, height: 800 });
+      await page.keyboard.press("Escape");
     });
 
     test("nobody is kept out of it", async () => expect(await barriersIn(page)).toEqual([]));

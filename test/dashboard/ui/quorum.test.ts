@@ -57,8 +57,9 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
 
   test("it kills the leader that serves it or not, sees the next one, and starts the old one again", async () => {
     const first = await leader();
-    await page.getByRole("button", { name: "Kill" }).click();
+    await page.getByRole("button", { name: "Kill" }).press("Enter");
     await page.getByText("2 of 3 masters, the next failure stops writes").waitFor();
+    await expect.poll(() => page.evaluate("document.activeElement.ariaLabel")).toBe(`What can be done to ${first}`);
     await page.getByRole("region", { name: "What happened" }).getByText(`${first} is down`).waitFor();
     await page.getByRole("button", { name: / leader$/ }).waitFor();
     expect(await leader()).not.toBe(first);
@@ -151,6 +152,36 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await page.getByText(/fault for app.*not set on m2/).waitFor();
     await api.trimast("heal");
     await page.getByText("3 of 3 masters, can lose 1").waitFor();
+  });
+
+  test("a client's fault that is healed while a master is paused stays healed, and kill-leader asks before it stops writes", async () => {
+    await api.trimast("fault", "--user", "app", "write-error", "--for", "10m");
+    await api.trimast("pause", "m3");
+    await page.getByText("2 of 3 masters, the next failure stops writes").waitFor();
+    await page.evaluate('location.hash = "#/clients?user=app"');
+    await page.getByRole("button", { name: /^kill-leader/ }).click();
+    await page.getByText("so this stops all writes.").waitFor();
+    const healed = page.waitForResponse(/client-faults/);
+    await page.getByRole("button", { name: /^Heal write-error/ }).click();
+    await healed;
+    await api.trimast("resume", "m3");
+    await page.getByText("3 of 3 masters, can lose 1").waitFor();
+    expect(await api.trimast("status")).not.toContain("fault for app");
+  });
+
+  test("an election that happened while the view was closed is listed", async () => {
+    const { leader: former } = JSON.parse(await api.kubectl("get", "--raw", "/trimast/quorum"));
+    await api.trimast("restart", former);
+    await page.getByText("3 of 3 masters, can lose 1").waitFor();
+    const { leader: next, term } = JSON.parse(await api.kubectl("get", "--raw", "/trimast/quorum"));
+    await page.getByRole("link", { name: "Quorum", exact: true }).click();
+    await page.getByRole("region", { name: "What happened" }).getByText(`${next} won term ${term} with`).waitFor();
+  });
+
+  test("both links of a slow master are amber", async () => {
+    await api.trimast("slow", "m1", "20ms");
+    await expect.poll(() => page.locator("svg line.slow").count(), { timeout: 60_000 }).toBe(2);
+    await api.trimast("heal");
   });
 
   test("Requests lists the refusals of all masters", async () => {

@@ -81,6 +81,12 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("sessions of the d
       expect(await visit(page, view, text), view).not.toMatch(/Not permitted|Unknown:|No write was acknowledged/);
   });
 
+  test("an account that may only look at the masters gets no working fault buttons", async () => {
+    await api.kubectl("create", "clusterrole", "onlooker", "--verb=get", "--non-resource-url=/trimast/quorum");
+    const page = await signInAs("onlooker", "onlooker");
+    await page.getByRole("button", { name: "Kill", disabled: true }).waitFor();
+  });
+
   test("a used link leaves a session alone, Sign out ends it in every tab, and a pasted link signs in again", async () => {
     const link = newLink();
     const first = await open(link);

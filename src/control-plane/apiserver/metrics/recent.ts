@@ -60,7 +60,7 @@ export class RecentAnswers {
   add({ request, info, user, code, why: message, tookMs }: Answered): void {
     const failed = code >= 400;
     this.#count(info, failed, tookMs);
-    const isRefused = failed && !EXPECTED.has(code);
+    const isRefused = failed && !(request.method === "GET" && EXPECTED.has(code));
     const isSlow = !isOpenEnded(info) && (this.#slowest.length < SLOW_KEPT || tookMs > (this.#slowest.at(-1) as RecentRequest).tookMs);
     if (!isRefused && !isSlow) return;
     const atMs = this.#nowMs();
@@ -104,6 +104,6 @@ export class RecentAnswers {
 }
 const nameOf = ({ group, resource, subresource }: RequestInfo): string =>
   `${resource}${group === "" ? "" : `.${group}`}${subresource === "" ? "" : `/${subresource}`}`;
-/** What loops and clients ask in the course of their work: whether an object is there, and whether a history is too old. */
+/** Reads get these codes in the normal course of work: an object is not there, or a history is too old. */
 const EXPECTED: ReadonlySet<number> = new Set([404, 410]);
 const isOpenEnded = ({ verb, subresource }: RequestInfo): boolean => verb === "watch" || subresource !== "";

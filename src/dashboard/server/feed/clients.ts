@@ -17,7 +17,9 @@ export interface ClientsFrame extends ClientsView {
 /** The path is below `/trimast/masters/`, so that injecting faults needs the same RBAC permission as killing a master. */
 export const CLIENT_FAULTS_PATH = "/trimast/masters/all/client-faults";
 /** The body of a POST to `CLIENT_FAULTS_PATH`. The action (`act`) either starts injecting a fault, or ends the fault with the given ID. */
-export type FaultCommand = { readonly act: "set"; readonly fault: ClientFault } | { readonly act: "end"; readonly id: string };
+export type FaultCommand =
+  /** With `onlyIfHarmless`, a fault that would stop writes is refused with that warning. */
+  { readonly act: "set"; readonly fault: ClientFault; readonly onlyIfHarmless?: boolean } | { readonly act: "end"; readonly id: string };
 
 /** Returns the arguments of `trimast fault` that set this fault. `extraFlags` holds additional flags that are not part of the fault. */
 export function toFaultCliArguments(fault: ClientFault, extraFlags: readonly string[]): readonly string[] {

@@ -26,7 +26,7 @@ export interface KeyState {
   readonly lease: string;
   /** Absent: it was deleted then. */
   readonly value?: string;
-  /** The value is no text: it is in base64. */
+  /** The value is not readable text, so it is in base64. */
   readonly isBinary?: boolean;
   /** The size of the whole stored value. */
   readonly bytes?: number;
@@ -35,6 +35,9 @@ export interface KeyState {
   /** `value` names the key that encrypts the stored value. */
   readonly isEncrypted?: boolean;
 }
+
+/** Numbers and small protobuf messages are often valid UTF-8, but have control characters that a page would show as nothing. */
+export const isReadableText = (text: string): boolean => !/[^\t\n\r\P{Cc}]/u.test(text);
 
 /** GET /trimast/leases. */
 export interface LeaseFrame {

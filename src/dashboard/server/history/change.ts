@@ -1,4 +1,6 @@
-import { type Difference, differences, type Value } from "./difference.ts";
+import { type Difference, differences, type ListKeys, type Value } from "./difference.ts";
+
+export type ShownDifference = Pick<Difference, "path" | "before" | "after">;
 
 /** One write of one object. */
 export interface Change {
@@ -13,7 +15,7 @@ export interface Change {
   /** The field manager that wrote it, such as kubectl-client-side-apply. It is empty unless the object's managed fields prove it. */
   readonly by: string;
   /** The first things that differ. */
-  readonly what: readonly Difference[];
+  readonly what: readonly ShownDifference[];
   /** How many more there are. */
   readonly more: number;
 }
@@ -53,11 +55,11 @@ const WHAT_MAX = 3;
 const COUNTED_MAX = 100;
 
 /** From an object before and after a write, as the store has them. Undefined if neither is one. */
-export function changeOf(revision: number, before: Value | undefined, after: Value | undefined): Change | undefined {
+export function changeOf(revision: number, before: Value | undefined, after: Value | undefined, listKeys?: ListKeys): Change | undefined {
   const object = (after ?? before) as Stored | undefined;
   const { metadata } = object ?? {};
   if (metadata?.name === undefined) return undefined;
-  const all = before === undefined || after === undefined ? [] : differences(before, after, COUNTED_MAX);
+  const all = before === undefined || after === undefined ? [] : differences(before, after, { listKeys, max: COUNTED_MAX });
   const writer =
     after === undefined ? undefined : writerOf((before as Stored | undefined)?.metadata?.managedFields, metadata.managedFields);
   const time = writer?.time ?? (before === undefined ? metadata.creationTimestamp : undefined);
@@ -70,7 +72,7 @@ export function changeOf(revision: number, before: Value | undefined, after: Val
     namespace: metadata.namespace ?? "",
     name: metadata.name,
     by: writer?.manager ?? "",
-    what: all.slice(0, WHAT_MAX),
+    what: all.slice(0, WHAT_MAX).map(({ steps, isOrder, ...shown }) => shown),
     more: Math.max(0, all.length - WHAT_MAX),
   };
 }

@@ -1,2 +1,13 @@
-export { type Change, changeOf, type HistoryPage } from "./change.ts";
-export { type Difference, differences, type Value } from "./difference.ts";
+export { type Change, changeOf, type HistoryPage, type ShownDifference } from "./change.ts";
+export {
+  DIFFERENCES_MAX,
+  type Difference,
+  differences,
+  type Fields,
+  fieldOf,
+  isFields,
+  isList,
+  type ListKeys,
+  type Step,
+  type Value,
+} from "./difference.ts";

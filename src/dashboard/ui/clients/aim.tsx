@@ -10,10 +10,9 @@ import {
   type Side,
 } from "../../../faults/table/index.ts";
 import { toFaultCliArguments } from "../../server/feed/index.ts";
+import { ActButton } from "../parts/act-button.tsx";
 import { Command } from "../parts/copy.tsx";
-import { showNotice } from "../parts/notices.tsx";
 import { sendFaultCommand } from "../parts/orders.ts";
-import { singleClick } from "../parts/single-click.ts";
 import { shellQuote } from "../parts/text.ts";
 import { clusterInfo } from "../shell/about.ts";
 import { API_NAMES } from "./client.tsx";
@@ -63,7 +62,7 @@ export function FaultForm({ client }: { readonly client: ClientView }) {
           {values.side === "api" ? "Resource" : "Key prefix"}
           <input
             list="watched"
-            placeholder={values.side === "api" ? "all, or deployments.apps" : "all, or /app/"}
+            placeholder={values.side === "api" ? "Empty for every resource" : "Empty for every key"}
             value={values.target}
             onInput={({ currentTarget }) => updateValues({ target: currentTarget.value.trim() })}
           />
@@ -112,35 +111,39 @@ const DurationSelect = ({ label, optionsMs, value, onChange }: DurationSelectPro
 function FaultButton({ fault }: { readonly fault: ClientFault }) {
   const { kind, side, user, target, delayMs } = fault;
   const [isOpen, setOpen] = useState(false);
-  const inject = (): void =>
-    void sendFaultCommand({ act: "set", fault }).then(
-      // A fault that was only just injected has a hit if it affected watches that were already open.
-      ({ hits = 0 }) => showNotice(`${user}: ${formatFault(fault)} ${hits > 0 ? "was applied to the client's open watches" : "is set"}`),
-      (error: Error) => showNotice(error.message, "bad"),
-    );
+  const inject = async (isConfirmed: boolean): Promise<string> => {
+    const { hits = 0 } = await sendFaultCommand({ act: "set", fault, onlyIfHarmless: !isConfirmed });
+    // A fault that was only just injected has a hit if it affected watches that were already open.
+    return `${user}: ${formatFault(fault)} ${hits > 0 ? "was applied to the client's open watches" : "is set"}`;
+  };
   // A fault that kills the client's process cannot be injected from the browser, so its button reveals a command instead.
   const needsCommandLine = killsClient(kind);
   const triggersOnlyOnce = maxHits(fault) === 1;
   const tags = [target, delayMs !== undefined && formatShortDuration(delayMs), triggersOnlyOnce && "once"].filter(Boolean);
   // A fault's definition has one description for each API, and `finds` names the kinds of bugs that the fault is designed to expose.
   const { [side]: description, finds: bugsFound } = getFaultDefinition(kind);
+  const label = (
+    <>
+      <span class="tags">
+        <b>{needsCommandLine ? `${kind} …` : kind}</b>{" "}
+        {tags.map((tag) => (
+          <span key={tag} class="tag">
+            {tag}
+          </span>
+        ))}
+      </span>{" "}
+      <span>{description}</span> <span class="faint">Finds: {bugsFound}</span>
+    </>
+  );
   return (
     <li class={isOpen ? "open" : ""}>
-      <button
-        type="button"
-        aria-expanded={needsCommandLine ? isOpen : undefined}
-        onClick={needsCommandLine ? () => setOpen(!isOpen) : singleClick(inject)}
-      >
-        <span class="tags">
-          <b>{needsCommandLine ? `${kind} …` : kind}</b>{" "}
-          {tags.map((tag) => (
-            <span key={tag} class="tag">
-              {tag}
-            </span>
-          ))}
-        </span>{" "}
-        <span>{description}</span> <span class="faint">Finds: {bugsFound}</span>
-      </button>
+      {needsCommandLine ? (
+        <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {label}
+        </button>
+      ) : (
+        <ActButton act={inject}>{label}</ActButton>
+      )}
       {isOpen && <KillCommand fault={fault} />}
     </li>
   );

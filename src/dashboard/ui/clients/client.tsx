@@ -1,10 +1,9 @@
 import type { ClientView } from "../../../faults/conduct/index.ts";
 import { type FaultView, formatFault, formatShortDuration, getFaultDefinition, type Side } from "../../../faults/table/index.ts";
 import type { ClientsFrame } from "../../server/feed/index.ts";
+import { ActButton } from "../parts/act-button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { showNotice } from "../parts/notices.tsx";
 import { sendFaultCommand } from "../parts/orders.ts";
-import { singleClick } from "../parts/single-click.ts";
 import { formatAge, formatNumber, pluralize } from "../parts/text.ts";
 
 // The dashboard's detail view of one client, which is identified by its user name. `frame` is the server's latest update.
@@ -77,7 +76,6 @@ function ActiveFault({
   const { id, kind, side, hits, leftMs } = fault;
   // Each kind of fault has a separate description for each API.
   const description = getFaultDefinition(kind)[side];
-  const heal = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => showNotice(error.message, "bad"));
   const remainingTime = leftMs === undefined ? "until healed" : `${formatAge(leftMs)} left`;
   return (
     <li>
@@ -92,9 +90,9 @@ function ActiveFault({
         {pluralize(hits, "hit")}, {remainingTime}
       </span>
       {mayHeal && (
-        <button type="button" aria-label={`Heal ${formatFault(fault)}`} onClick={singleClick(heal)}>
+        <ActButton aria-label={`Heal ${formatFault(fault)}`} act={() => sendFaultCommand({ act: "end", id })}>
           Heal
-        </button>
+        </ActButton>
       )}
     </li>
   );

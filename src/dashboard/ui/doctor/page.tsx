@@ -1,5 +1,7 @@
 import type { About } from "../../server/feed/index.ts";
-import { useJson } from "../parts/read.ts";
+import { ActButton } from "../parts/act-button.tsx";
+import { showNotice } from "../parts/notices.tsx";
+import { REFRESH_MS, useJson } from "../parts/read.ts";
 import { Reading } from "../parts/reading.tsx";
 import { formatAge, shellQuote } from "../parts/text.ts";
 import { saveReport } from "./report.ts";
@@ -9,7 +11,7 @@ const SOON_MS = 30 * 86_400_000;
 
 /** What this cluster is made of, and one file for whoever looks for a fault in it. */
 export function Page() {
-  const [read] = useJson<About>("/trimast/about");
+  const [read] = useJson<About>("/trimast/about", { refreshMs: REFRESH_MS.slow });
   return (
     <div class="doctor">
       <h1>Doctor</h1>
@@ -19,17 +21,19 @@ export function Page() {
 }
 
 function Sections({ about }: { readonly about: About }) {
+  const save = async (): Promise<void> => {
+    const unreadable = await saveReport(about);
+    if (unreadable.length > 0) showNotice(`The report is saved, but these parts could not be read: ${unreadable.join(", ")}`, "bad");
+  };
   return (
     <>
       <section aria-label="Report">
         <h2>Report a fault</h2>
         <p>
           One file with the configuration, the masters, their last requests and the last changes of all objects. Values of secrets and
-          config maps are left out.
+          config maps are left out, and so are containers' variables and arguments.
         </p>
-        <button type="button" onClick={() => void saveReport(about)}>
-          Save the report
-        </button>
+        <ActButton act={save}>Save the report</ActButton>
       </section>
       <section aria-label="Versions">
         <h2>Versions</h2>

@@ -1,8 +1,8 @@
 import { fetchJson } from "../api.ts";
 import { type KindResult, readEachKind } from "../parts/each-kind.ts";
-import { type Kind, kinds, knownKinds, pathOf } from "../parts/kinds.ts";
-import { type Listed, withQuery } from "../parts/live.ts";
-import type { Read } from "../parts/read.ts";
+import { discover, type Kind, kinds, pathOf } from "../parts/kinds.ts";
+import { fieldIs, type Listed, withQuery } from "../parts/live.ts";
+import { REFRESH_MS, type Read } from "../parts/read.ts";
 import { linkTo } from "../route.ts";
 import { menuOf, titleOf } from "./menu.ts";
 
@@ -20,7 +20,8 @@ const METADATA = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.
 const PIECE = 500;
 /** Objects of one kind that are searched. Later ones are found by their whole name. */
 const LOOKED_AT_MAX = 5_000;
-const FRESH_MS = 20_000;
+/** The names of one list serve the letters that are typed right after it. */
+const FRESH_MS = REFRESH_MS.fast;
 
 interface Named {
   readonly name: string;
@@ -32,7 +33,7 @@ interface MetadataList extends Listed {
 const known = new Map<string, { readonly atMs: number; readonly objects: readonly Named[]; readonly isCut: boolean }>();
 
 export async function findKinds(): Promise<readonly Found[]> {
-  return menuOf(await knownKinds()).flatMap((section) =>
+  return menuOf(await discover()).flatMap((section) =>
     section.kinds.map((kind) => ({
       title: titleOf(kind),
       about: [kind.id, ...kind.shortNames].join(" "),
@@ -64,7 +65,7 @@ async function named(kind: Kind, text: string, signal: AbortSignal): Promise<Kin
   const all = old !== undefined && performance.now() - old.atMs < FRESH_MS ? old : await list(kind, signal);
   known.set(kind.id, all);
   if (!all.isCut) return { items: all.objects };
-  const exact = withQuery(pathOf(kind), { fieldSelector: `metadata.name=${text}`, pretty: "false" });
+  const exact = withQuery(pathOf(kind), { fieldSelector: fieldIs("metadata.name", text), pretty: "false" });
   const later = namesIn(await fetchJson<MetadataList>(exact, { accept: METADATA, signal }));
   return { items: [...all.objects.filter(({ name }) => name !== text), ...later], isCut: true };
 }

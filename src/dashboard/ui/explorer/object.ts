@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { type Kind, pathOf } from "../parts/kinds.ts";
-import { type Change, followList, type Listed } from "../parts/live.ts";
+import { type Change, fieldIs, followList, type Listed } from "../parts/live.ts";
 import { failedRead, known, LOADING, type Read, readValue } from "../parts/read.ts";
 
 /** An object of any kind, as lists of the API have it: without its kind. */
@@ -45,7 +45,7 @@ export function useObject(kind: Kind, namespace: string, name: string): Read<rea
     set(LOADING);
     return followList<ObjectList, KubeObject>(
       pathOf(kind, namespace),
-      { fieldSelector: `metadata.name=${name}` },
+      { fieldSelector: fieldIs("metadata.name", name) },
       {
         listed: ({ items: [object] = [] }) =>
           set((old) => known(object ? [{ object, isGone: false }] : (readValue(old) ?? []).map((last) => ({ ...last, isGone: true })))),

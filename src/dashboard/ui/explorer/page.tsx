@@ -5,6 +5,7 @@ import { Reading } from "../parts/reading.tsx";
 import { useFill } from "../parts/windowed.ts";
 import { isNewShown, kindShown, linkToKind, objectShown } from "./address.ts";
 import { NewPane, Pane } from "./detail/pane.tsx";
+import { draftKey, OrphanedDraft } from "./edit/drafts.tsx";
 import { Filters } from "./list/filters.tsx";
 import { List } from "./list/list.tsx";
 import { menuOf, type Section, titleOf } from "./menu.ts";
@@ -26,6 +27,7 @@ export function Page() {
         <section class="list" aria-label="Objects">
           <h1>Objects</h1>
           <Reading read={mapRead(discovery.value, () => [])} none="There is no such kind here." />
+          {open && <OrphanedDraft key={draftKey(open)} place={open} />}
         </section>
       ) : (
         <>

@@ -1,4 +1,4 @@
-import { readValue, useJson } from "./read.ts";
+import { REFRESH_MS, readValue, useJson } from "./read.ts";
 
 /**
  * This label marks hollow nodes: simulated nodes, as in kubemark, which report their pods as running but start no
@@ -16,7 +16,7 @@ export const HollowNotice = ({ children }: { readonly children: string }) => (
 
 /** Shows the hollow notice for the whole cluster if it has hollow nodes. */
 export function HollowClusterNotice() {
-  const value = readValue(useJson<{ readonly items?: readonly unknown[] }>(FIRST_HOLLOW_NODE_PATH)[0]);
+  const value = readValue(useJson<{ readonly items?: readonly unknown[] }>(FIRST_HOLLOW_NODE_PATH, { refreshMs: REFRESH_MS.costly })[0]);
   if ((value?.items?.length ?? 0) === 0) return null;
   return <HollowNotice>This cluster has hollow nodes. Pods on them run nothing, and their status is simulated.</HollowNotice>;
 }

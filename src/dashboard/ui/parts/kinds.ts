@@ -99,14 +99,16 @@ export function followKinds(): () => void {
   };
 }
 
-/** For parts that need them once. */
-export const knownKinds = async (): Promise<readonly Kind[]> => (kinds.value.length === 0 ? discover() : kinds.value);
-
 /** Where objects of a kind are: all, those of a namespace, or one. */
-export function pathOf({ group, version, plural, isNamespaced }: Kind, namespace = "", name = ""): string {
+export function pathOf(
+  { group, version, plural, isNamespaced }: Pick<Kind, "group" | "version" | "plural" | "isNamespaced">,
+  namespace = "",
+  name = "",
+): string {
   const root = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
   const inside = isNamespaced && namespace !== "" ? `/namespaces/${encodeURIComponent(namespace)}` : "";
   return `${root}${inside}/${plural}${name === "" ? "" : `/${encodeURIComponent(name)}`}`;
 }
 export const kindNamed = (group: string, kind: string): Kind | undefined => kinds.value.find((k) => k.group === group && k.kind === kind);
+export const apiVersionOf = ({ group, version }: Kind): string => (group === "" ? version : `${group}/${version}`);
 export const groupOf = (apiVersion: string): string => (apiVersion.includes("/") ? (apiVersion.split("/")[0] as string) : "");

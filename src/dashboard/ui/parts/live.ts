@@ -124,6 +124,9 @@ class Live<L extends Listed, T extends Listed> {
   }
 }
 
+/** Returns a term of a field selector. Some names, such as those of roles, may contain the selector's own separators. */
+export const fieldIs = (field: string, value: string): string => `${field}=${value.replace(/[\\,=]/g, "\\$&")}`;
+
 export function withQuery(path: string, values: Readonly<Record<string, string | undefined>>): string {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(values)) if (value) query.set(name, value);

@@ -26,6 +26,7 @@ export function Reading<T>({ read, none, children }: ReadingProps<T>) {
         </p>
       )}
       {isEmpty && none !== undefined ? read.kind === "known" && <p class="none faint">{none}</p> : children?.(read.value)}
+      {read.readAtMs !== undefined && <p class="faint">As of {new Date(read.readAtMs).toLocaleTimeString()}</p>}
     </>
   );
 }

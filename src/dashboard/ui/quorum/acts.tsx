@@ -1,11 +1,8 @@
-import { useEffect, useState } from "preact/hooks";
 import { VERBS } from "../../../faults/table/index.ts";
-import { type MasterActionName, type MemberFrame, NEEDS_CONFIRMATION, type QuorumFrame } from "../../server/feed/index.ts";
-import { Refused } from "../api.ts";
+import type { MasterActionName, MemberFrame, QuorumFrame } from "../../server/feed/index.ts";
+import { ActButton } from "../parts/act-button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { showNotice } from "../parts/notices.tsx";
 import { sendCommand } from "../parts/orders.ts";
-import { singleClick } from "../parts/single-click.ts";
 import { speedUpWriteProbe } from "./pulse.ts";
 import { roleOf } from "./ring.tsx";
 import { addKillMarkToChart } from "./story.ts";
@@ -106,23 +103,18 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
   const { name, state, isElsewhere: runsOnAnotherMachine } = member;
   const stoppedActions = ACTIONS_WHILE_STOPPED[state];
   const peers = frame.members.filter((m) => m.name !== name && m.state !== "removed").map((m) => m.name);
-  const [warning, setWarning] = useState<{ readonly button: string; readonly text: string }>();
-  // A warning is about the cluster as it was, so it confirms nothing once that has changed.
-  useEffect(() => setWarning(undefined), [state, frame.up]);
-  const runAction = async ({ command, peer, text, successText }: Action): Promise<void> => {
+  // A single master has no traffic with peers that a fault could affect.
+  const groups = Object.entries({ ...actionsWhileRunning(peers), ...stoppedActions }).filter(
+    ([group]) => group !== "Network" || peers.length > 0,
+  );
+  const runAction = async ({ command, peer, successText }: Action, isConfirmed: boolean): Promise<string> => {
     pinSelection();
-    setWarning(undefined);
     // Measure write latency more often, so that the page's chart shows the effect in detail.
     speedUpWriteProbe();
     const atMs = Date.now();
-    try {
-      await sendCommand(`masters/${name}`, command, { peer, onlyIfHarmless: warning?.button !== text });
-      if (command === "kill") addKillMarkToChart(name, atMs);
-      showNotice(`${name} ${successText}`);
-    } catch (error) {
-      if (error instanceof Refused && error.reason === NEEDS_CONFIRMATION) setWarning({ button: text, text: error.message });
-      else showNotice((error as Error).message, "bad");
-    }
+    await sendCommand(`masters/${name}`, command, { peer, onlyIfHarmless: !isConfirmed });
+    if (command === "kill") addKillMarkToChart(name, atMs);
+    return `${name} ${successText}`;
   };
   return (
     <section class="acts" aria-label={`What can be done to ${name}`}>
@@ -136,37 +128,27 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
           This master runs on another machine. Run <code>trimast status</code> to see its state.
         </p>
       ) : (
-        Object.entries({ ...actionsWhileRunning(peers), ...stoppedActions }).map(([group, actions]) => (
+        groups.map(([group, actions]) => (
           <div key={group} class="group">
             <span class="faint">{group}</span>
             <div class="buttons">
               {actions.map((action) => (
-                <button
+                <ActButton
                   key={action.text}
-                  type="button"
                   class={BUTTON_CLASSES[action.command]}
                   title={action.tooltip}
                   disabled={stoppedActions !== undefined && !(group in stoppedActions)}
-                  onClick={singleClick(() => runAction(action))}
+                  postsTo={`/trimast/masters/${name}`}
+                  act={(isConfirmed) => runAction(action, isConfirmed)}
                 >
                   {action.command === "kill" && <Icon name="fault" />}
                   {action.text}
-                </button>
+                </ActButton>
               ))}
             </div>
           </div>
         ))
       )}
-      {/* The warning stands below the buttons, so that none of them moves under the pointer. */}
-      <div role="status">
-        {warning && (
-          <p class="notice warn">
-            {warning.text}
-            <br />
-            Press "{warning.button}" again to confirm.
-          </p>
-        )}
-      </div>
     </section>
   );
 }

@@ -1,9 +1,8 @@
-import type { QuorumFrame, Remedy } from "../../server/feed/index.ts";
-import { showNotice } from "../parts/notices.tsx";
+import { CLIENT_FAULTS_PATH, type QuorumFrame, type Remedy } from "../../server/feed/index.ts";
+import { ActButton } from "../parts/act-button.tsx";
 import { sendCommand, sendFaultCommand } from "../parts/orders.ts";
 import { knownUnless } from "../parts/read.ts";
 import { Reading } from "../parts/reading.tsx";
-import { singleClick } from "../parts/single-click.ts";
 import { linkToClient } from "../route.ts";
 import { speedUpWriteProbe } from "./pulse.ts";
 
@@ -37,17 +36,17 @@ const ManualFix = ({ fix }: { readonly fix: string }) =>
   fix.startsWith("trimast ") ? <code>{fix}</code> : <span class="faint">{fix}</span>;
 
 function ActionButton({ remedy }: { readonly remedy: Remedy }) {
-  const applyRemedy = (): void => {
+  const applyRemedy = (): Promise<unknown> => {
     // Measure write latency more often, so that the page's chart shows the recovery in detail.
     speedUpWriteProbe();
-    const request =
-      remedy.kind === "client" ? sendFaultCommand({ act: "end", id: remedy.id }) : sendCommand(`${remedy.kind}/${remedy.name}`, remedy.act);
-    request.catch((error: Error) => showNotice(error.message, "bad"));
+    return remedy.kind === "client"
+      ? sendFaultCommand({ act: "end", id: remedy.id })
+      : sendCommand(`${remedy.kind}/${remedy.name}`, remedy.act);
   };
   return (
-    <button type="button" onClick={singleClick(applyRemedy)}>
+    <ActButton act={applyRemedy} postsTo={remedy.kind === "client" ? CLIENT_FAULTS_PATH : `/trimast/${remedy.kind}/${remedy.name}`}>
       {getButtonLabel(remedy)}
-    </button>
+    </ActButton>
   );
 }
 function getButtonLabel(remedy: Remedy): string {

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import type { HollowNodeFrame, MasterActionName, QuorumFrame } from "../../server/feed/index.ts";
+import { ActButton } from "../parts/act-button.tsx";
 import { sendCommand } from "../parts/orders.ts";
-import { singleClick } from "../parts/single-click.ts";
 
 type Offer = readonly [act: MasterActionName, text: string];
 const START: Offer = ["start", "Start"];
@@ -25,30 +25,30 @@ const STATES: Readonly<Record<HollowNodeFrame["state"], { readonly text: string;
 
 /** Lists the hollow nodes and their zones, with the faults that they can take. */
 export function HollowNodes({ count, nodes, zones }: NonNullable<QuorumFrame["hollowNodes"]>) {
-  const [message, setMessage] = useState("");
-  const send = (name: string, act: MasterActionName): Promise<void> =>
-    sendCommand(`nodes/${name}`, act).then(
-      () => setMessage(""),
-      (error: Error) => setMessage(error.message),
-    );
+  // Each row asks for the user's permission, so the rows are made only when they are shown.
+  const [isOpen, setOpen] = useState(false);
   return (
-    <details aria-label="Hollow nodes">
+    <details aria-label="Hollow nodes" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>Hollow nodes ({nodes.length < count ? `${nodes.length} of ${count}` : count})</summary>
       <ul class="rows">
-        {[...nodes, ...zones].map(({ name, state }) => (
+        {(isOpen ? [...nodes, ...zones] : []).map(({ name, state }) => (
           <li key={name}>
             <span class={state === "running" ? "" : "bad"}>
               {name} {STATES[state].text}
             </span>
             {STATES[state].offers.map(([act, text]) => (
-              <button key={act} type="button" aria-label={`${text} ${name}`} onClick={singleClick(() => send(name, act))}>
+              <ActButton
+                key={act}
+                aria-label={`${text} ${name}`}
+                postsTo={`/trimast/nodes/${name}`}
+                act={() => sendCommand(`nodes/${name}`, act)}
+              >
                 {text}
-              </button>
+              </ActButton>
             ))}
           </li>
         ))}
       </ul>
-      <p role="status">{message}</p>
     </details>
   );
 }

@@ -1,7 +1,6 @@
-import { useState } from "preact/hooks";
 import type { NodeAct, NodeFrame } from "../../server/feed/index.ts";
+import { ActButton } from "../parts/act-button.tsx";
 import { sendCommand } from "../parts/orders.ts";
-import { singleClick } from "../parts/single-click.ts";
 
 const OFFERS: Readonly<Record<NodeFrame["state"], readonly { readonly act: NodeAct; readonly text: string; readonly about: string }[]>> = {
   running: [
@@ -13,14 +12,6 @@ const OFFERS: Readonly<Record<NodeFrame["state"], readonly { readonly act: NodeA
 
 /** Nodes that run containers beside the masters. */
 export function Nodes({ nodes }: { readonly nodes: readonly NodeFrame[] }) {
-  const [said, setSaid] = useState("");
-  const act = async (name: string, what: NodeAct): Promise<void> => {
-    setSaid(`${name}: ${what} …`);
-    await sendCommand(`nodes/${name}`, what).then(
-      () => setSaid(""),
-      (error: Error) => setSaid(error.message),
-    );
-  };
   return (
     <section aria-label="Nodes that run containers">
       <h2>Nodes</h2>
@@ -31,14 +22,19 @@ export function Nodes({ nodes }: { readonly nodes: readonly NodeFrame[] }) {
               {name} {state}
             </span>
             {OFFERS[state].map(({ act: what, text, about }) => (
-              <button key={what} type="button" title={about} aria-label={`${text} ${name}`} onClick={singleClick(() => act(name, what))}>
+              <ActButton
+                key={what}
+                title={about}
+                aria-label={`${text} ${name}`}
+                postsTo={`/trimast/nodes/${name}`}
+                act={() => sendCommand(`nodes/${name}`, what)}
+              >
                 {text}
-              </button>
+              </ActButton>
             ))}
           </li>
         ))}
       </ul>
-      <p role="status">{said}</p>
     </section>
   );
 }

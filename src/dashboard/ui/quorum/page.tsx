@@ -21,7 +21,7 @@ import "./quorum.css";
 
 /** Live, or as it was recorded. */
 export function Page() {
-  const [read] = useJson<readonly QuorumFrame[]>("/trimast/recorded?topic=quorum");
+  const [read] = useJson<readonly QuorumFrame[]>("/trimast/recorded?topic=quorum", { refreshMs: "never" });
   if (read.kind === "loading") return <Reading read={read} />;
   const recorded = readValue(read);
   return recorded === undefined || recorded.length === 0 ? <Live /> : <Recorded frames={recorded} />;

@@ -39,8 +39,9 @@ export function Ring({ frame, chosen, choose }: RingProps) {
   for (const m of members)
     for (const link of m.now?.links ?? []) {
       const pair = [m.name, link.to].sort().join(" ");
-      // Only the sender knows of a cut in one direction.
-      if (!lines.get(pair)?.isCut) lines.set(pair, { from: m.name, ...link });
+      // Only the master that has a fault knows of it, so a line shows the worse of both reports.
+      const { isCut = false, delayMs = 0, up = true } = lines.get(pair) ?? {};
+      lines.set(pair, { ...link, from: m.name, isCut: isCut || link.isCut, up: up && link.up, delayMs: Math.max(delayMs, link.delayMs) });
     }
   return (
     // biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be a drawing.

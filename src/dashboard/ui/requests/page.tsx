@@ -32,6 +32,7 @@ function Requests({ frame, isComplete }: { readonly frame: RequestsFrame; readon
   const rows = [...frame.rows].sort((a, b) => rates(b) - rates(a) || b.count - a.count);
   return (
     <>
+      <Seen title="Refused" requests={frame.refused} isComplete={isComplete} />
       <section aria-label="By verb and kind">
         <h2>By verb and kind</h2>
         <div class="scroll">
@@ -64,7 +65,6 @@ function Requests({ frame, isComplete }: { readonly frame: RequestsFrame; readon
         </div>
       </section>
       <Seen title="Slowest" requests={frame.slowest} isComplete={isComplete} />
-      <Seen title="Refused" requests={frame.refused} isComplete={isComplete} />
     </>
   );
 }
@@ -92,7 +92,8 @@ function Seen({ title, requests, isComplete }: SeenProps) {
     <section aria-label={title}>
       <h2>{title}</h2>
       <Reading read={knownUnless(requests, lacks)} none={isComplete ? "None." : undefined} />
-      <ol class="seen">
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the list must be focusable so that the keyboard can scroll it. */}
+      <ol class="seen" tabIndex={0}>
         {requests.slice(0, SHOWN_MAX).map((r) => (
           <li key={`${r.atMs} ${r.path} ${r.tookMs}`}>
             <span class="faint">{new Date(r.atMs).toLocaleTimeString()}</span> <b class={r.code >= 400 ? "bad" : ""}>{r.code}</b>{" "}

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { PAGES } from "../pages.ts";
 import { Icon } from "../parts/icon.tsx";
-import { knownUnless, mapRead, type Read, readValue, useRead } from "../parts/read.ts";
+import { knownUnless, mapRead, REFRESH_MS, type Read, readValue, useRead } from "../parts/read.ts";
 import { Reading } from "../parts/reading.tsx";
 import { sleep } from "../parts/sleep.ts";
 import { go, linkTo } from "../route.ts";
@@ -118,14 +118,18 @@ function Search({ close }: { readonly close: () => void }) {
 /** Pages at once; what the cluster has, as it answers. */
 function useFound(text: string): { readonly found: readonly Found[]; readonly read: Read<readonly Found[]> } {
   const [kinds, setKinds] = useState<readonly Found[]>([]);
-  const [read] = useRead<readonly Found[]>(text, async (signal) => {
-    if (text !== "") await sleep(WAIT_MS);
-    signal.throwIfAborted();
-    const { findKinds, findObjects } = await import("../explorer/find.ts");
-    setKinds(await findKinds());
-    if (text.length < OBJECT_CHARS_MIN) return knownUnless([], `Objects are searched from ${OBJECT_CHARS_MIN} letters on.`);
-    return findObjects(text, signal);
-  });
+  const [read] = useRead<readonly Found[]>(
+    text,
+    async (signal) => {
+      if (text !== "") await sleep(WAIT_MS);
+      signal.throwIfAborted();
+      const { findKinds, findObjects } = await import("../explorer/find.ts");
+      setKinds(await findKinds());
+      if (text.length < OBJECT_CHARS_MIN) return knownUnless([], `Objects are searched from ${OBJECT_CHARS_MIN} letters on.`);
+      return findObjects(text, signal);
+    },
+    REFRESH_MS.slow,
+  );
   const objects = readValue(read) ?? [];
   const pages = PAGES.map(({ path, title, about }) => ({ title, about, href: linkTo(path) }));
   const words = text.split(/\s+/);

@@ -23,7 +23,7 @@ export function Shell() {
 
 function Frame() {
   useEffect(() => feed.start(), []);
-  const about = readValue(useJson<About>("/trimast/about")[0]);
+  const about = readValue(useJson<About>("/trimast/about", { refreshMs: "never" })[0]);
   useEffect(() => {
     clusterInfo.value = about;
   }, [about]);

@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { indentJson, parseJson } from "../../../lib/base/json/index.ts";
 import { FEED_LIMITS, type KeyHistory, type KeyLevel, type KeyState, type LeaseFrame, type StoreFrame } from "../../server/feed/index.ts";
 import { feed } from "../feed.ts";
@@ -9,7 +9,8 @@ import { formatAge, formatNumber, megabytes, pluralize } from "../parts/text.ts"
 import { query, setQuery } from "../route.ts";
 import "./store.css";
 
-const REFRESH_MS = 2_000;
+/** Indentation grows with the square of the nesting, and a browser takes seconds to lay out megabytes. */
+const INDENTED_CHARS_MAX = 1024 * 1024;
 
 /** The store below the API: what is in it, key by key, and how it is doing. */
 export function Page() {
@@ -68,7 +69,7 @@ function Numbers({ frame }: { readonly frame: StoreFrame }) {
 
 function Level({ below }: { readonly below: string }) {
   const [from, setFrom] = useState("");
-  const [read] = useJson<KeyLevel>(`/trimast/keys?${new URLSearchParams({ below, from })}`, { refreshMs: REFRESH_MS });
+  const [read] = useJson<KeyLevel>(`/trimast/keys?${new URLSearchParams({ below, from })}`);
   const next = readValue(read)?.next;
   return (
     <>
@@ -112,7 +113,7 @@ const Key = ({ name, below }: { readonly name: string; readonly below: string })
 );
 
 function KeyStates({ name }: { readonly name: string }) {
-  const [read, again] = useJson<KeyHistory>(`/trimast/key?${new URLSearchParams({ name })}`, {
+  const [read] = useJson<KeyHistory>(`/trimast/key?${new URLSearchParams({ name })}`, {
     lacks: ({ earlierStates }) => earlierStates > 0 && `${pluralize(earlierStates, "earlier revision")} not listed.`,
   });
   const [chosen, choose] = useState<number>();
@@ -128,10 +129,7 @@ function KeyStates({ name }: { readonly name: string }) {
                   revision {s.revision}, {s.value === undefined ? "deleted" : `version ${s.version}`}
                 </option>
               ))}
-            </select>{" "}
-            <button type="button" onClick={again}>
-              Read again
-            </button>
+            </select>
             <StoredValue state={state} />
           </>
         );
@@ -142,12 +140,13 @@ function KeyStates({ name }: { readonly name: string }) {
 
 function StoredValue({ state: { value, bytes = 0, lease, isBinary, isCut, isEncrypted } }: { readonly state: KeyState }) {
   const [isRaw, setRaw] = useState(false);
-  if (value === undefined) return null;
+  const shown = useMemo(() => (value === undefined || isRaw || isBinary ? value : readable(value)), [value, isRaw, isBinary]);
+  if (shown === undefined) return null;
   return (
     <>
       <p>
         {pluralize(bytes, "byte")}
-        {isBinary && ", which are no text, and are shown in base64"}
+        {isBinary && ", which are not readable text, and are shown in base64"}
         {lease !== "" && `. The key ends with lease ${lease}`}.{" "}
         {!isBinary && !isEncrypted && (
           <label>
@@ -155,9 +154,7 @@ function StoredValue({ state: { value, bytes = 0, lease, isBinary, isCut, isEncr
           </label>
         )}
       </p>
-      <Reading read={knownUnless(value, isCut && "Only the beginning is shown.")}>
-        {(text) => <pre>{isRaw ? text : readable(text)}</pre>}
-      </Reading>
+      <Reading read={knownUnless(shown, isCut && "Only the beginning is shown.")}>{(text) => <pre>{text}</pre>}</Reading>
     </>
   );
 }
@@ -165,14 +162,15 @@ function StoredValue({ state: { value, bytes = 0, lease, isBinary, isCut, isEncr
 function readable(value: string): string {
   try {
     parseJson(value);
-    return indentJson(value, "  ");
+    const indented = indentJson(value, "  ");
+    return indented.length > INDENTED_CHARS_MAX ? value : indented;
   } catch {
     return value;
   }
 }
 
 function Leases() {
-  const [read, again] = useJson<readonly LeaseFrame[]>("/trimast/leases", {
+  const [read] = useJson<readonly LeaseFrame[]>("/trimast/leases", {
     lacks: ({ length }) => length >= FEED_LIMITS.LEASES_MAX && `Only the first ${length} are listed.`,
   });
   return (
@@ -188,9 +186,6 @@ function Leases() {
           </li>
         ))}
       </ul>
-      <button type="button" onClick={again}>
-        Read again
-      </button>
     </section>
   );
 }

@@ -1,9 +1,9 @@
 import type { Change } from "../../server/history/index.ts";
-import { shortValue } from "./values.ts";
+import { summarizeSides } from "./values.ts";
 
 const SHOWN_MAX = 200;
 
-/** Newest first; choosing one shows its object then and now. */
+/** Newest first; choosing one shows its diff. */
 export function Changes({ changes, choose }: { readonly changes: readonly Change[]; readonly choose: (change: Change) => void }) {
   const shown = changes.slice(-SHOWN_MAX).reverse();
   return (
@@ -25,7 +25,7 @@ export function Changes({ changes, choose }: { readonly changes: readonly Change
                 <b class={TONES[c.how]}>{c.how}</b> {c.kind} <b>{c.name}</b> {c.by !== "" && <span class="faint">by {c.by}</span>}
                 {c.what.map((d) => (
                   <span key={d.path} class="what mono">
-                    {d.path}: {shortValue(d.before)} → {shortValue(d.after)}
+                    {d.path}: {summarizeSides(d)}
                   </span>
                 ))}
                 {c.more > 0 && <span class="what faint">and {c.more} more</span>}

@@ -1,7 +1,7 @@
 import { fetchJson } from "../api.ts";
 import { readEachKind } from "../parts/each-kind.ts";
 import { discover, pathOf } from "../parts/kinds.ts";
-import { type Read, readValue, useRead } from "../parts/read.ts";
+import { REFRESH_MS, type Read, readValue, useRead } from "../parts/read.ts";
 import { Reading } from "../parts/reading.tsx";
 import { formatAge } from "../parts/text.ts";
 
@@ -29,7 +29,7 @@ const METADATA = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.
 
 /** Objects that were deleted and are still there, with what holds them. */
 export function Ending() {
-  const [read, look] = useRead("ending", readEnding);
+  const [read, look] = useRead("ending", readEnding, REFRESH_MS.costly);
   return (
     <section aria-label="Objects that are ending">
       <h2>Why is this still terminating?</h2>

@@ -1,5 +1,6 @@
+import { isClusterComponent } from "../../../faults/table/index.ts";
 import type { SeenRequest } from "../../server/feed/index.ts";
-import { knownUnless, mapRead, type Read, readValue, useJson } from "../parts/read.ts";
+import { knownUnless, mapRead, REFRESH_MS, type Read, readValue, useJson } from "../parts/read.ts";
 import { Reading } from "../parts/reading.tsx";
 import { useRequests } from "../parts/requests.ts";
 import { query, setQuery } from "../route.ts";
@@ -17,13 +18,12 @@ interface Pods {
 const WRITES: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH", "DELETE"]);
 const REFUSED_SHOWN = 10;
 const WAITING_SHOWN = 100;
-const REFRESH_MS = 5_000;
 
 /** Why things are as they are: pods without a node, objects that do not end, writes that were refused. */
 export function Page() {
   const [waiting] = useJson<Pods>(`/api/v1/pods?fieldSelector=spec.nodeName=,status.phase=Pending&limit=${WAITING_SHOWN}`, {
     lacks: ({ metadata }) => metadata?.continue && `These are the first ${WAITING_SHOWN}, and more pods may wait.`,
-    refreshMs: REFRESH_MS,
+    refreshMs: REFRESH_MS.slow,
   });
   const pod = query.value.get("pod") ?? "";
   return (
@@ -72,21 +72,25 @@ const Waiting = ({ pods }: { readonly pods: Read<Pods> }) => (
   </Reading>
 );
 
+/** Controllers lose races all the time, and try again. Requests lists those refusals too. */
+const isRoutine = ({ user, code }: SeenRequest): boolean => isClusterComponent(user) && (code === 404 || code === 409);
+
 function Refused() {
-  const read = mapRead(useRequests(), ({ refused }) =>
-    refused.filter((r: SeenRequest) => WRITES.has(r.method) && r.message !== "" && r.code !== 409),
-  );
+  const read = mapRead(useRequests(), ({ refused }) => refused.filter((r) => WRITES.has(r.method) && !isRoutine(r)));
   const all = readValue(read) ?? [];
   const writes = all.slice(0, REFUSED_SHOWN);
   const lacks = all.length > REFUSED_SHOWN && `These are the newest ${REFUSED_SHOWN} of ${all.length}. Requests lists more.`;
   return (
     <section aria-label="Refused writes">
       <h2>Why was this refused?</h2>
-      <Reading read={read.kind === "known" ? knownUnless(all, lacks) : read} none="No write was refused lately, apart from conflicts." />
+      <Reading
+        read={read.kind === "known" ? knownUnless(all, lacks) : read}
+        none="No write was refused lately, apart from races among controllers."
+      />
       <ul class="refused">
         {writes.map((r) => (
           <li key={`${r.atMs} ${r.path}`}>
-            <b>{r.message}</b>
+            <b>{r.message || `status ${r.code}`}</b>
             <span class="faint">
               {new Date(r.atMs).toLocaleTimeString()}, {r.user}, {r.method} <span class="mono">{r.path.split("?")[0]}</span>
             </span>

@@ -1,4 +1,4 @@
-import { useJson } from "../parts/read.ts";
+import { REFRESH_MS, useJson } from "../parts/read.ts";
 import { Reading } from "../parts/reading.tsx";
 import { commandFor } from "../shell/about.ts";
 import { closestFittingNode, listRemedies, type NodeResult, type PluginRefusal } from "./advice.ts";
@@ -16,15 +16,8 @@ interface Explanation {
 /** What each plugin of the scheduler says of each node. */
 export function PodPlaces({ pod }: { readonly pod: string }) {
   const [name = "", namespace = "default"] = pod.split("/").reverse();
-  const [read, again] = useJson<Explanation>(`/trimast/why?${new URLSearchParams({ namespace, pod: name })}`);
-  return (
-    <>
-      <Reading read={read}>{(value) => <Verdicts pod={pod} value={value} />}</Reading>
-      <button type="button" onClick={again}>
-        Ask again
-      </button>
-    </>
-  );
+  const [read] = useJson<Explanation>(`/trimast/why?${new URLSearchParams({ namespace, pod: name })}`, { refreshMs: REFRESH_MS.slow });
+  return <Reading read={read}>{(value) => <Verdicts pod={pod} value={value} />}</Reading>;
 }
 
 function Verdicts({ pod, value }: { readonly pod: string; readonly value: Explanation }) {

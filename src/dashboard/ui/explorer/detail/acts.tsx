@@ -1,13 +1,13 @@
 import { useState } from "preact/hooks";
 import { encodeJson } from "../../../../lib/base/json/index.ts";
 import { fetchApi } from "../../api.ts";
+import { ActButton } from "../../parts/act-button.tsx";
 import { pathOf } from "../../parts/kinds.ts";
 import { showNotice } from "../../parts/notices.tsx";
 import { useJson } from "../../parts/read.ts";
 import { Reading } from "../../parts/reading.tsx";
 import { type Right, useRights } from "../../parts/rights.ts";
-import { singleClick } from "../../parts/single-click.ts";
-import { type Deed, deedsOf, patch } from "./deeds.ts";
+import { deedsOf, patch } from "./deeds.ts";
 import type { TabProps } from "./pane.tsx";
 
 /** What can be done to an object besides editing it. What the user may not do is not offered. */
@@ -23,24 +23,21 @@ export function Acts({ kind, object }: TabProps) {
     ...Object.fromEntries(deeds.map(({ text, right }) => [text, right])),
   });
   const path = pathOf(kind, namespace, name);
-  const run = (act: Deed["run"]): void => void act().then(showNotice, (error: Error) => showNotice(error.message, "bad"));
   const scales = kind.subresources.has("scale") && rights.has("scale");
   const toggle = (part: "scale" | "delete") => (): void => setOpen(open === part ? undefined : part);
   const scale = (replicas: number): void => {
     setOpen(undefined);
-    run(async () => {
-      await patch(`${path}/scale`, { spec: { replicas } });
-      return `${name} is scaled to ${replicas}`;
-    });
+    patch(`${path}/scale`, { spec: { replicas } }).then(
+      () => showNotice(`${name} is scaled to ${replicas}`),
+      (error: Error) => showNotice(error.message, "bad"),
+    );
   };
-  const remove = (propagationPolicy: string): void => {
+  const remove = async (propagationPolicy: string): Promise<string> => {
     setOpen(undefined);
     const body = encodeJson({ kind: "DeleteOptions", apiVersion: "v1", propagationPolicy, preconditions: { uid } });
-    run(async () => {
-      // With `keepalive`, a reload of the page does not cancel the deletion.
-      await fetchApi(path, { method: "DELETE", body, keepalive: true });
-      return `${kind.kind} ${name}: deletion has begun`;
-    });
+    // With `keepalive`, a reload of the page does not cancel the deletion.
+    await fetchApi(path, { method: "DELETE", body, keepalive: true });
+    return `${kind.kind} ${name}: deletion has begun`;
   };
   return (
     <div class="acts">
@@ -52,9 +49,9 @@ export function Acts({ kind, object }: TabProps) {
       {deeds
         .filter(({ text }) => rights.has(text))
         .map((deed) => (
-          <button key={deed.text} type="button" title={deed.about} onClick={singleClick(() => run(deed.run))}>
+          <ActButton key={deed.text} title={deed.about} warning={deed.warning} act={deed.run}>
             {deed.text}
-          </button>
+          </ActButton>
         ))}
       {kind.verbs.has("delete") && rights.has("delete") && deletionTimestamp === undefined && (
         <button type="button" class="bad" aria-expanded={open === "delete"} onClick={toggle("delete")}>
@@ -97,7 +94,7 @@ const POLICIES = [
   ["Orphan", "alone, and keep what it owns"],
 ] as const;
 
-function Delete({ remove }: { readonly remove: (policy: string) => void }) {
+function Delete({ remove }: { readonly remove: (policy: string) => Promise<string> }) {
   const [policy, choose] = useState<string>("Background");
   return (
     <fieldset class="ask">
@@ -107,9 +104,9 @@ function Delete({ remove }: { readonly remove: (policy: string) => void }) {
           <input type="radio" name="policy" value={name} checked={policy === name} onChange={() => choose(name)} /> Delete it {about}
         </label>
       ))}
-      <button type="button" class="bad" onClick={() => remove(policy)}>
+      <ActButton class="bad" act={() => remove(policy)}>
         Delete it
-      </button>
+      </ActButton>
     </fieldset>
   );
 }

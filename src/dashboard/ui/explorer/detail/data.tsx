@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { isReadableText } from "../../../server/feed/index.ts";
 import type { KubeObject } from "../object.ts";
 import type { TabProps } from "./pane.tsx";
 
@@ -25,7 +26,9 @@ export function Data({ kind, object }: TabProps) {
         {entries.map(([key, value]) => (
           <div key={key}>
             <dt>{key}</dt>
-            <dd>{isOpen ? <pre>{shortened(isSecret || key in binaryData ? decoded(value) : value)}</pre> : "••••••"}</dd>
+            <dd>
+              {isOpen ? <pre>{shortened(isSecret || Object.hasOwn(binaryData, key) ? decoded(value) : escaped(value))}</pre> : "••••••"}
+            </dd>
           </div>
         ))}
       </dl>
@@ -35,11 +38,14 @@ export function Data({ kind, object }: TabProps) {
 const shortened = (text: string): string =>
   text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}… (cut; the YAML tab has all ${text.length} characters)` : text;
 
+const escaped = (text: string): string => (isReadableText(text) ? text : `${JSON.stringify(text)} (with escapes)`);
+
 function decoded(value: string): string {
+  const asBytes = `${value} (base64, not readable text)`;
   try {
-    const bytes = Uint8Array.from(atob(value), (char) => char.charCodeAt(0));
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    const text = new TextDecoder("utf-8", { fatal: true }).decode(Uint8Array.from(atob(value), (char) => char.charCodeAt(0)));
+    return isReadableText(text) ? text : asBytes;
   } catch {
-    return `${value} (base64, no text)`;
+    return asBytes;
   }
 }

@@ -11,6 +11,8 @@ export interface Deed {
   readonly text: string;
   readonly about: string;
   readonly right: Right;
+  /** With this, it needs a second press. */
+  readonly warning?: string;
   /** Says what was done. */
   readonly run: () => Promise<string>;
 }
@@ -62,6 +64,7 @@ function drained(kind: Kind, object: KubeObject): Deed {
   return {
     text: "Drain",
     about: "keeps new pods away and moves its own elsewhere; what they keep on this node alone is lost",
+    warning: `This evicts the pods of ${name}, and what they keep on that node alone is lost.`,
     right: { verb: "create", group: "", resource: "pods", subresource: "eviction" },
     run: async () => {
       await patch(pathOf(kind, "", name), { spec: { unschedulable: true } });

@@ -2,11 +2,12 @@ import { useEffect, useMemo } from "preact/hooks";
 import { Command } from "../../parts/copy.tsx";
 import { HOLLOW_LABEL, HollowNotice } from "../../parts/hollow.tsx";
 import { groupOf, type Kind, kindNamed, kinds, pathOf } from "../../parts/kinds.ts";
+import { fieldIs } from "../../parts/live.ts";
 import { readValue } from "../../parts/read.ts";
-import { formatAge } from "../../parts/text.ts";
 import { linkTo } from "../../route.ts";
 import { commandFor } from "../../shell/about.ts";
 import { linkToObject, linkToSelected } from "../address.ts";
+import { Age } from "../list/ages.tsx";
 import { LiveTable, NO_TABLE } from "../list/rows.ts";
 import type { KubeObject, Pod } from "../object.ts";
 import { toneOf } from "../tone.ts";
@@ -58,7 +59,10 @@ function PodNote({ pod: { metadata, spec, status } }: { readonly pod: Pod }) {
 function Facts({ kind, object }: TabProps) {
   const { metadata } = object;
   const { name, namespace = "", labels = {}, ownerReferences = [], creationTimestamp = "" } = metadata;
-  const table = useMemo(() => new LiveTable(pathOf(kind, namespace), { fieldSelector: `metadata.name=${name}` }), [kind, namespace, name]);
+  const table = useMemo(
+    () => new LiveTable(pathOf(kind, namespace), { fieldSelector: fieldIs("metadata.name", name) }),
+    [kind, namespace, name],
+  );
   useEffect(() => () => table.close(), [table]);
   const { columns, rows } = readValue(table.shown.value) ?? NO_TABLE;
   const cells = rows[0]?.cells ?? [];
@@ -76,7 +80,7 @@ function Facts({ kind, object }: TabProps) {
       {creationTimestamp !== "" && (
         <Fact name="Created">
           <time dateTime={creationTimestamp}>
-            {new Date(creationTimestamp).toLocaleString()} ({formatAge(Date.now() - Date.parse(creationTimestamp))} ago)
+            {new Date(creationTimestamp).toLocaleString()} (<Age startMs={Date.parse(creationTimestamp)} /> ago)
           </time>
         </Fact>
       )}
@@ -134,7 +138,11 @@ function Conditions({ object: { status } }: { readonly object: KubeObject }) {
         {(conditions as readonly Condition[]).slice(0, CONDITIONS_MAX).map((c) => (
           <li key={c.type}>
             <b>{c.type}</b> <span class={c.status === "Unknown" ? "warn" : ""}>{c.status}</span>{" "}
-            {c.lastTransitionTime && <time class="faint">{formatAge(Date.now() - Date.parse(c.lastTransitionTime))}</time>}
+            {c.lastTransitionTime && (
+              <time class="faint">
+                <Age startMs={Date.parse(c.lastTransitionTime)} />
+              </time>
+            )}
             {(c.reason || c.message) && (
               <span class="faint">
                 {" "}
@@ -153,7 +161,7 @@ function Conditions({ object: { status } }: { readonly object: KubeObject }) {
 function Events({ kind, object: { metadata } }: TabProps) {
   const events = kinds.value.find(({ id }) => id === "events");
   if (events === undefined) return null;
-  const fieldSelector = `involvedObject.kind=${kind.kind},involvedObject.name=${metadata.name}`;
+  const fieldSelector = `involvedObject.kind=${kind.kind},${fieldIs("involvedObject.name", metadata.name)}`;
   return (
     <Related
       title="Events"

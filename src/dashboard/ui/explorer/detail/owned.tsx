@@ -2,7 +2,7 @@ import { fetchJson } from "../../api.ts";
 import { readEachKind } from "../../parts/each-kind.ts";
 import { type Kind, kinds, pathOf } from "../../parts/kinds.ts";
 import { type Listed, withQuery } from "../../parts/live.ts";
-import { known, readValue, useRead } from "../../parts/read.ts";
+import { known, REFRESH_MS, readValue, useRead } from "../../parts/read.ts";
 import { Reading } from "../../parts/reading.tsx";
 import { linkToObject } from "../address.ts";
 import { isCustom } from "../menu.ts";
@@ -57,17 +57,21 @@ interface Found {
 /** Any controller may own anything: only the owner references say it. */
 function Searched({ object: { metadata } }: TabProps) {
   const { uid = "", namespace = "" } = metadata;
-  const [read] = useRead<readonly Found[]>(uid, async (signal) => {
-    // Where objects of the cluster own something, it may be anywhere.
-    if (namespace === "" || uid === "") return known([]);
-    const candidates = kinds.value.filter((kind) => kind.isNamespaced && !kind.id.startsWith("events"));
-    return readEachKind(candidates, async (kind) => {
-      const url = withQuery(pathOf(kind, namespace), { limit: String(LOOKED_AT_MAX), pretty: "false" });
-      const { items = [], metadata: list } = await fetchJson<MetadataList>(url, { accept: METADATA, signal });
-      const owned = items.filter((item) => item.metadata.ownerReferences?.some((owner) => owner.uid === uid));
-      return { items: owned.map((item) => ({ kind, metadata: item.metadata })), isCut: Boolean(list?.continue) };
-    });
-  });
+  const [read] = useRead<readonly Found[]>(
+    uid,
+    async (signal) => {
+      // Where objects of the cluster own something, it may be anywhere.
+      if (namespace === "" || uid === "") return known([]);
+      const candidates = kinds.value.filter((kind) => kind.isNamespaced && !kind.id.startsWith("events"));
+      return readEachKind(candidates, async (kind) => {
+        const url = withQuery(pathOf(kind, namespace), { limit: String(LOOKED_AT_MAX), pretty: "false" });
+        const { items = [], metadata: list } = await fetchJson<MetadataList>(url, { accept: METADATA, signal });
+        const owned = items.filter((item) => item.metadata.ownerReferences?.some((owner) => owner.uid === uid));
+        return { items: owned.map((item) => ({ kind, metadata: item.metadata })), isCut: Boolean(list?.continue) };
+      });
+    },
+    REFRESH_MS.costly,
+  );
   const found = readValue(read) ?? [];
   if (found.length === 0 && (read.kind === "known" || read.kind === "loading")) return null;
   return (

@@ -1,10 +1,12 @@
 import type { ComponentType } from "preact";
 import type { Kind } from "../../parts/kinds.ts";
 import { Lazy } from "../../parts/lazy.tsx";
+import { readValue } from "../../parts/read.ts";
 import { Reading } from "../../parts/reading.tsx";
 import { useRights } from "../../parts/rights.ts";
 import { linkTo } from "../../route.ts";
 import { linkToObject, type ObjectPlace, type Tab, tabShown } from "../address.ts";
+import { OrphanedDraft } from "../edit/drafts.tsx";
 import { type KubeObject, podsOf, useObject } from "../object.ts";
 import { Acts } from "./acts.tsx";
 import { Frame } from "./frame.tsx";
@@ -34,6 +36,7 @@ export function Pane({ kind, place }: { readonly kind: Kind; readonly place: Obj
       <Reading read={followed} none={`There is no ${kind.kind} of this name.`}>
         {([one]) => one && <Open kind={kind} place={place} {...one} />}
       </Reading>
+      {followed.kind !== "loading" && !readValue(followed)?.length && <OrphanedDraft place={place} />}
     </Frame>
   );
 }

@@ -1,67 +1,61 @@
 import { encodeJson } from "../../../../lib/base/json/index.ts";
-import { fetchApi, Refused } from "../../api.ts";
-import { type DiffLine, diff } from "./diff.ts";
-import { merge } from "./merge.ts";
-import { type Fields, isFields, lineOf, readYaml, writeYaml } from "./yaml.ts";
+import type { Fields } from "../../../server/history/index.ts";
+import { fetchJson } from "../../api.ts";
+import { type DiffLine, diff } from "../../parts/text-diff.ts";
+import type { Draft } from "./drafts.tsx";
+import { merge, toPatch } from "./merge.ts";
+import { parseObjects } from "./problems.ts";
+import { writeYaml } from "./yaml.ts";
 
-/** A change of an object, from the text to what the API says of it. */
+// Saves an edit as `kubectl edit` does: as a patch with the differences between the text that the user began with and the edited one.
 
-export interface Problem {
-  readonly line: number;
-  readonly text: string;
-}
 /** What the object would be, as the server says. Nothing is saved yet. */
 export interface Proposal {
   readonly lines: readonly DiffLine[];
-  readonly body: string;
+  readonly patch: string;
   /** Fields that somebody else changed too. */
   readonly conflicts: readonly string[];
 }
 
-export async function readObject(path: string): Promise<{ readonly full: Fields; readonly shown: Fields }> {
-  const full = await objectIn(await fetchApi(`${path}?pretty=false`));
-  return { full, shown: withoutNoise(full) };
-}
+/** Writes an object without the metadata that servers keep for themselves. */
+export const toEditedText = (object: Fields): string => writeYaml(withoutNoise(object));
 
-/** Asks the server without saving, on top of what others changed since `base`. Rejects with what `problemsIn` reads. */
-export async function propose(path: string, base: Fields, mine: Fields): Promise<Proposal> {
-  const { full, shown } = await readObject(path);
-  const { value, conflicts } = merge({ base, mine, theirs: shown });
-  const body = encodeJson(withVersion(isFields(value) ? value : {}, full));
-  const answer = await fetchApi(`${path}?dryRun=All&fieldValidation=Strict&pretty=false`, { method: "PUT", body });
-  return { lines: diff(writeYaml(shown), writeYaml(withoutNoise(await objectIn(answer)))), body, conflicts };
-}
-export const save = (path: string, body: string): Promise<Response> => fetchApi(`${path}?fieldValidation=Strict`, { method: "PUT", body });
-
-/** JSON is YAML too, and this reader keeps long numbers. */
-async function objectIn(response: Response): Promise<Fields> {
-  const got = readYaml(await response.text());
-  if (got.kind === "wrong") throw new Error(got.message);
-  return got.value;
-}
-
-/** What servers keep for themselves, and nobody edits. */
 function withoutNoise(object: Fields): Fields {
   const { managedFields, resourceVersion, generation, ...metadata } = (object["metadata"] ?? {}) as Fields;
   return { ...object, metadata };
 }
-/** Refused if somebody is faster once more. */
-const withVersion = (object: Fields, { metadata }: Fields): Fields => ({
-  ...object,
-  metadata: { ...(object["metadata"] as Fields), resourceVersion: (metadata as Fields)["resourceVersion"] as string },
-});
 
-/** The API names the fields that it does not like. */
-export function problemsIn(error: Error, text: string): readonly Problem[] {
-  const causes = error instanceof Refused ? error.causes : [];
-  if (causes.length > 0) return causes.map(({ field, message }) => ({ line: lineOf(text, field), text: `${field}: ${message}` }));
-  const unknown = unknownIn(error.message);
-  if (unknown.length === 0) return [{ line: 1, text: error.message }];
-  return unknown.map((field) => ({ line: lineOf(text, field), text: `unknown field "${field}"` }));
+/** Puts the user's changes on top of the object as it is now. */
+async function rebase(path: string, { baseText, text }: Draft) {
+  const [[base], [mine, ...others], current] = await Promise.all([
+    parseObjects(baseText),
+    parseObjects(text),
+    fetchJson<Fields>(`${path}?pretty=false`),
+  ]);
+  if (mine === undefined || others.length > 0) throw new Error("The text must have exactly one object. New creates further ones.");
+  const theirs = withoutNoise(current);
+  const { value, conflicts } = merge({ base, mine, theirs });
+  return { theirs, conflicts, operations: toPatch(theirs, value) };
 }
-/** A write names them in quotes, an apply as `.spec.replica: field not declared in schema`. */
-function unknownIn(message: string): readonly string[] {
-  const quoted = [...message.matchAll(/unknown field "([^"]+)"/g)].map(([, field = ""]) => field);
-  const applied = message.split(": field not declared").slice(0, -1);
-  return [...quoted, ...applied.map((part) => part.slice(part.lastIndexOf(" ") + 2))];
+
+const sendPatch = (path: string, body: string, query = ""): Promise<Fields> =>
+  fetchJson<Fields>(`${path}?fieldValidation=Strict&pretty=false${query}`, { method: "PATCH", type: "application/json-patch+json", body });
+
+/** Asks the server without saving. It rejects with an error that `problemsIn` can place. */
+export async function propose(path: string, draft: Draft): Promise<Proposal> {
+  const { theirs, conflicts, operations } = await rebase(path, draft);
+  const patch = encodeJson(operations);
+  const result = await sendPatch(path, patch, "&dryRun=All");
+  // The status may have moved between the two requests, which is not the user's change.
+  const isStatusEdited = operations.some((operation) => `${operation.path}/`.startsWith("/status/"));
+  const toComparedText = ({ status, ...rest }: Fields): string =>
+    toEditedText(isStatusEdited && status !== undefined ? { ...rest, status } : rest);
+  return { lines: diff(toComparedText(theirs), toComparedText(result)), patch, conflicts };
+}
+
+/** Returns false, and saves nothing, if somebody has changed the edited fields since the review. */
+export async function save(path: string, draft: Draft, reviewed: Proposal): Promise<boolean> {
+  if (encodeJson((await rebase(path, draft)).operations) !== reviewed.patch) return false;
+  await sendPatch(path, reviewed.patch);
+  return true;
 }

@@ -1,4 +1,4 @@
-import type { Explain } from "./schema.ts";
+import type { Explain } from "../../parts/schema.ts";
 
 interface HelperProps {
   readonly path: readonly string[];

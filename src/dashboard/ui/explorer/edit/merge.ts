@@ -1,5 +1,4 @@
-import { encodeJson } from "../../../../lib/base/json/index.ts";
-import { type Fields, isFields, type Value } from "./yaml.ts";
+import { differences, type Fields, fieldOf, isFields, type Value } from "../../../server/history/index.ts";
 
 /** Puts a person's changes on top of those that others made meanwhile. */
 export interface Merged {
@@ -14,8 +13,9 @@ interface Three {
   readonly theirs: Value | undefined;
 }
 
+/** The values are wrapped in lists, because a diff ignores some metadata at its top. */
 const isSame = (a: Value | undefined, b: Value | undefined): boolean =>
-  a === b || (a !== undefined && b !== undefined && encodeJson(a) === encodeJson(b));
+  a === undefined || b === undefined ? a === b : differences([a], [b], { max: 1 }).length === 0;
 
 /** Lists of named items, such as containers, are merged by name. Other lists are taken as a whole. */
 export function merge({ base, mine, theirs }: Three, path = ""): Merged {
@@ -27,7 +27,7 @@ export function merge({ base, mine, theirs }: Three, path = ""): Merged {
   const old: Fields = isFields(base) ? base : {};
   const names = new Set([...Object.keys(theirs), ...Object.keys(mine)]);
   const parts = [...names].map((name) => {
-    const three = { base: old[name], mine: mine[name], theirs: theirs[name] };
+    const three = { base: fieldOf(old, name), mine: fieldOf(mine, name), theirs: fieldOf(theirs, name) };
     return { name, ...merge(three, path === "" ? name : `${path}.${name}`) };
   });
   return {
@@ -56,4 +56,26 @@ function mergeNamed(base: Named, mine: Named, theirs: Named, path: string): Merg
     merge({ base: base.get(name), mine: mine.get(name), theirs: theirs.get(name) }, `${path}[${name}]`),
   );
   return { value: parts.flatMap(({ value }) => (value === undefined ? [] : [value])), conflicts: parts.flatMap((part) => part.conflicts) };
+}
+
+export interface PatchOperation {
+  readonly op: "test" | "add" | "remove";
+  readonly path: string;
+  readonly value?: Value;
+}
+
+/**
+ * Returns a JSON patch that touches only what differs, so that it still applies after writes to other fields. It tests each value
+ * before it replaces it, and replaces a list as a whole, because positions may shift meanwhile.
+ */
+export function toPatch(before: Value | undefined, after: Value | undefined, path = ""): readonly PatchOperation[] {
+  if (isFields(before) && isFields(after))
+    return [...new Set([...Object.keys(before), ...Object.keys(after)])]
+      .sort()
+      .flatMap((name) =>
+        toPatch(fieldOf(before, name), fieldOf(after, name), `${path}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`),
+      );
+  if (isSame(before, after)) return [];
+  const change: PatchOperation = after === undefined ? { op: "remove", path } : { op: "add", path, value: after };
+  return before === undefined ? [change] : [{ op: "test", path, value: before }, change];
 }

@@ -1,23 +1,23 @@
 import { useState } from "preact/hooks";
+import { ActButton } from "../../parts/act-button.tsx";
 import { createDraftStore } from "../../parts/drafts.ts";
-import type { Kind } from "../../parts/kinds.ts";
+import { apiVersionOf, type Kind } from "../../parts/kinds.ts";
 import { showNotice } from "../../parts/notices.tsx";
-import { singleClick } from "../../parts/single-click.ts";
 import { go } from "../../route.ts";
 import { filters, linkToList } from "../address.ts";
-import type { Problem } from "./change.ts";
-import { create } from "./create.ts";
+import { create, type Sent } from "./create.ts";
+import type { Problem } from "./problems.ts";
 import { Writing } from "./writing.tsx";
 import "./edit.css";
 
 /** The unsaved text for each kind, with the objects in it that have been created. */
-const drafts = createDraftStore<{ readonly text: string; readonly sent: Set<string> }>();
+const drafts = createDraftStore<{ readonly text: string; readonly sent: Sent }>();
 
 /** Objects from YAML: written here, or pasted. */
 export function New({ kind }: { readonly kind: Kind }) {
   const namespace = filters.value.namespace || "default";
   const [text, setText] = useState(() => drafts.get(kind.id)?.text ?? draftOf(kind, namespace));
-  const [sent] = useState(() => drafts.get(kind.id)?.sent ?? new Set<string>());
+  const [sent] = useState<Sent>(() => drafts.get(kind.id)?.sent ?? new Map());
   const write = (next: string): void => {
     setText(next);
     if (next.trim() === "" || next === draftOf(kind, namespace)) drafts.delete(kind.id);
@@ -36,21 +36,21 @@ export function New({ kind }: { readonly kind: Kind }) {
     go(linkToList());
   };
   return (
-    <Writing kind={kind} text={text} isFixed={false} problems={problems} change={write}>
-      <button type="button" class="main" disabled={isBusy} onClick={singleClick(send)}>
+    <Writing kind={kind} text={text} isFixed={isBusy} problems={problems} change={write}>
+      <ActButton class="main" act={send}>
         Create
-      </button>
+      </ActButton>
       <span class="faint">One object or many, divided by lines of three dashes.</span>
     </Writing>
   );
 }
 
-const draftOf = ({ group, version, kind, isNamespaced }: Kind, namespace: string): string =>
+const draftOf = (kind: Kind, namespace: string): string =>
   [
-    `apiVersion: ${group === "" ? version : `${group}/${version}`}`,
-    `kind: ${kind}`,
+    `apiVersion: ${apiVersionOf(kind)}`,
+    `kind: ${kind.kind}`,
     "metadata:",
     "  name: ",
-    ...(isNamespaced ? [`  namespace: ${namespace}`] : []),
+    ...(kind.isNamespaced ? [`  namespace: ${namespace}`] : []),
     "",
   ].join("\n");

@@ -1,11 +1,11 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Kind } from "../../parts/kinds.ts";
-import type { Problem } from "./change.ts";
+import { type Explain, explainer } from "../../parts/schema.ts";
 import { Editor, insert, lineHeightPx } from "./editor.tsx";
 import { Helper } from "./helper.tsx";
 import { pathAt } from "./place.ts";
-import { type Explain, explainer } from "./schema.ts";
+import type { Problem } from "./problems.ts";
 
 interface WritingProps {
   readonly kind: Kind;

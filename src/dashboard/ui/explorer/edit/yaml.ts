@@ -1,51 +1,37 @@
-import { isMap, isNode, isScalar, isSeq, LineCounter, type ParseOptions, parseDocument, type SchemaOptions, stringify } from "yaml";
+import { Document, isMap, isNode, isScalar, isSeq, parseAllDocuments, Scalar, type Tags, visit } from "yaml";
+import type { Value } from "../../../server/history/index.ts";
 
-/** Objects as text and back, so that kubectl reads the text in the same way, and long numbers stay what they are. */
+// Writes objects as YAML, and finds places in that text. A master reads the values (`parseObjects`), so that they mean the same as to kubectl.
 
-export type Value = string | number | bigint | boolean | null | readonly Value[] | Fields;
-export interface Fields {
-  readonly [name: string]: Value;
+/** The library would write these strings in a form that Kubernetes reads as a merge, as a number, or with other white space. */
+const needsQuotes = (text: string): boolean =>
+  text === "<<" ||
+  /^\s|[ \t]\n|\n[ \t]+$/.test(text) ||
+  /[^\n\P{Cc}]|[\u2028\u2029\ufeff]/u.test(text) ||
+  /^[-+]?(?:0[xob][\da-f]+|(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)$/i.test(text.replaceAll("_", ""));
+
+export function writeYaml(value: Value): string {
+  const withoutMerge = (tags: Tags): Tags => tags.filter((tag) => typeof tag === "string" || !tag.tag.endsWith(":merge"));
+  const document = new Document(value, { version: "1.1", merge: false, customTags: withoutMerge, aliasDuplicateObjects: false });
+  visit(document, {
+    Scalar: (_, node) => {
+      if (typeof node.value === "string" && needsQuotes(node.value)) node.type = Scalar.QUOTE_DOUBLE;
+    },
+  });
+  return document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY });
 }
-type Tags = Exclude<SchemaOptions["customTags"], readonly unknown[] | null | undefined>;
 
-/** Kubernetes reads YAML 1.1, without its times: `yes` is true, 12:30 is text. */
-const withoutTimes: Tags = (tags) =>
-  tags.filter((tag) => typeof tag === "string" || (tag.format !== "TIME" && !/timestamp|binary|set|omap|pairs/.test(tag.tag)));
 /** `prettyErrors` scans the line again for each error, which is quadratic. */
-const READ: ParseOptions & SchemaOptions & { readonly version: "1.1" } = {
-  version: "1.1",
-  prettyErrors: false,
-  intAsBigInt: true,
-  customTags: withoutTimes,
-};
+const listDocuments = (text: string): readonly Document.Parsed[] => [...parseAllDocuments(text, { version: "1.1", prettyErrors: false })];
+const lineAt = (text: string, offset: number): number => text.slice(0, offset).split("\n").length;
 
-export type Read =
-  { readonly kind: "object"; readonly value: Fields } | { readonly kind: "wrong"; readonly message: string; readonly line: number };
-
-export function readYaml(text: string): Read {
-  const lineCounter = new LineCounter();
-  const document = parseDocument(text, { ...READ, lineCounter });
-  const [error] = document.errors;
-  if (error !== undefined) {
-    const { line, col } = lineCounter.linePos(error.pos[0]);
-    return { kind: "wrong", message: `${error.message} at line ${line}, column ${col}`, line };
-  }
-  try {
-    const value = document.toJS({ maxAliasCount: 100 }) as Value;
-    if (isFields(value)) return { kind: "object", value };
-    return { kind: "wrong", message: "An object begins with fields like kind: and metadata:", line: 1 };
-  } catch (error) {
-    return { kind: "wrong", message: (error as Error).message, line: 1 };
-  }
-}
-export const writeYaml = (value: Value): string => stringify(value, { version: "1.1", lineWidth: 0, aliasDuplicateObjects: false });
-
-export const isFields = (value: Value | undefined): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
-
-/** Line of a field that the API named, like spec.containers[0].image; that of the nearest one above it if it is not there. */
-export function lineOf(text: string, field: string): number {
-  let node: unknown = parseDocument(text, READ).contents;
-  let start = 0;
+/** Returns the line of a field that the API named, such as spec.containers[0].image, or of the nearest one above it. */
+export function lineOf(text: string, field: string, objectIndex = 0): number {
+  const contents = listDocuments(text)
+    .map((document) => document.contents)
+    .filter((root) => root !== null && !(isScalar(root) && root.value === null))[objectIndex];
+  let node: unknown = contents;
+  let start = contents?.range[0] ?? 0;
   for (const [whole, inside] of field.matchAll(/\[([^[\]]*)\]|[^.[\]]+/g)) {
     const step = inside ?? whole;
     const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && String(key.value) === step) : undefined;
@@ -54,5 +40,12 @@ export function lineOf(text: string, field: string): number {
     if (!isNode(place)) break;
     start = place.range?.[0] ?? start;
   }
-  return text.slice(0, start).split("\n").length;
+  return lineAt(text, start);
+}
+
+/** The parser's message names a line of the whole text, or a document and a line within that. */
+export function lineOfSyntaxError(text: string, message: string): number {
+  const [, document] = /^invalid YAML in document (\d+)/.exec(message) ?? [];
+  const [, line = "1"] = /\bline (\d+)/.exec(message) ?? [];
+  return lineAt(text, document === undefined ? 0 : (listDocuments(text)[Number(document) - 1]?.range[0] ?? 0)) + Number(line) - 1;
 }

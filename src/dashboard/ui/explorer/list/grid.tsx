@@ -201,12 +201,13 @@ function widthOf(texts: readonly string[], mostPx: number): number {
 /** One row takes the focus; the keys of a list move it, also to rows that are not made yet. */
 function useArrows(box: { readonly current: HTMLElement | null }, rows: readonly Row[], rowPx: number) {
   const [current, move] = useState(0);
-  const wanted = useRef(false);
+  // The row is kept here, because the effect of an earlier render may run after a key was pressed.
+  const wanted = useRef<number | undefined>(undefined);
   useEffect(() => {
-    if (!wanted.current) return;
-    const link = box.current?.querySelector<HTMLElement>(`[data-row="${current}"]`);
+    if (wanted.current === undefined) return;
+    const link = box.current?.querySelector<HTMLElement>(`[data-row="${wanted.current}"]`);
     if (!link) return;
-    wanted.current = false;
+    wanted.current = undefined;
     link.focus({ preventScroll: true });
   });
   const press = (event: KeyboardEvent): void => {
@@ -226,7 +227,7 @@ function useArrows(box: { readonly current: HTMLElement | null }, rows: readonly
     if (step === undefined || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
     const to = Math.max(0, Math.min(rows.length - 1, from + step));
-    wanted.current = true;
+    wanted.current = to;
     move(to);
     // Below the head, which stays.
     const top = to * rowPx;

@@ -1,5 +1,5 @@
-import { fetchJson } from "../../api.ts";
-import type { Kind } from "../../parts/kinds.ts";
+import { fetchJson } from "../api.ts";
+import type { Kind } from "./kinds.ts";
 
 /** What the server's OpenAPI says of fields. */
 interface Schema {
@@ -13,6 +13,7 @@ interface Schema {
   readonly items?: Schema;
   readonly allOf?: readonly Schema[];
   readonly $ref?: string;
+  readonly "x-kubernetes-list-map-keys"?: readonly string[];
   readonly "x-kubernetes-group-version-kind"?: readonly { readonly group: string; readonly version: string; readonly kind: string }[];
 }
 type Schemas = Readonly<Record<string, Schema>>;
@@ -26,6 +27,8 @@ export interface Field {
 export interface Help extends Omit<Field, "isRequired"> {
   /** The fields inside it. */
   readonly fields: readonly Field[];
+  /** In a list, these fields identify an item. */
+  readonly keys: readonly string[];
 }
 /** Explains the field at a path; "[]" is an element of a list. */
 export type Explain = (path: readonly string[]) => Help | undefined;
@@ -67,7 +70,7 @@ function help(name: string, schema: Schema, schemas: Schemas): Help {
     const full = whole(of, schemas);
     return { name: field, type: typeOf(full, schemas), about: full.description ?? "", isRequired: required.includes(field) };
   });
-  return { name, type: typeOf(schema, schemas), about: schema.description ?? "", fields };
+  return { name, type: typeOf(schema, schemas), about: schema.description ?? "", fields, keys: schema["x-kubernetes-list-map-keys"] ?? [] };
 }
 function typeOf(schema: Schema, schemas: Schemas): string {
   if (schema.enum !== undefined) return schema.enum.map(String).join(" | ");
