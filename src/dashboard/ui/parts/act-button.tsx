@@ -80,7 +80,9 @@ function Warning({ id, text }: { readonly id: string; readonly text: string }) {
   );
   return (
     <p role="alert" class="notice warn confirm">
-      {text} Press the button again to confirm.
+      {text}
+      <br />
+      Press the button again to confirm.
     </p>
   );
 }
