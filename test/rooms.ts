@@ -839,7 +839,16 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "dashboard/server/seal": { may: ["lib/base", "lib/pki", "lib/pki/codec"], node: true },
   // The server of the dashboard's page.
   "dashboard/server": {
-    may: ["lib/base", "lib/http", "lib/wire", "kube/schema", "control-plane/apiserver", "dashboard/server/feed", "dashboard/server/seal"],
+    may: [
+      "lib/base",
+      "lib/host",
+      "lib/http",
+      "lib/wire",
+      "kube/schema",
+      "control-plane/apiserver",
+      "dashboard/server/feed",
+      "dashboard/server/seal",
+    ],
     node: true,
   },
   // The browser's side.

@@ -1,10 +1,11 @@
 import type { ApiRequest, ApiResponse } from "../../control-plane/apiserver/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
 import type { HttpResponse, IncomingRequest } from "../../lib/http/types.ts";
 import { judgePage } from "../../lib/wire/http/index.ts";
 import { jsonAnswer, refusal } from "./answers.ts";
 import { Door, type DoorParts } from "./door/index.ts";
 import { type FeedParts, Feeds } from "./feeds/index.ts";
-import { parseManifests } from "./manifests.ts";
+import { Manifests } from "./manifests.ts";
 import { Pages } from "./pages.ts";
 import { endWithSession } from "./session-streams.ts";
 
@@ -13,6 +14,7 @@ export interface DashboardParts extends Omit<DoorParts, "ask">, Omit<FeedParts, 
   readonly pageFiles: ReadonlyMap<string, Buffer>;
   /** Where browsers find it. */
   readonly port: number;
+  readonly clock: Pick<Clock, "monotonicMs" | "soon">;
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
 }
 
@@ -25,12 +27,14 @@ export class Dashboard {
   readonly #door: Door;
   readonly #feeds: Feeds;
   readonly #pages: Pages;
+  readonly #manifests: Manifests;
 
   constructor(parts: DashboardParts) {
     this.#parts = parts;
     this.#door = new Door(parts);
     this.#feeds = new Feeds(parts);
     this.#pages = new Pages(parts.pageFiles);
+    this.#manifests = new Manifests(parts.clock);
   }
 
   handle = async (request: IncomingRequest): Promise<HttpResponse> => {
@@ -50,7 +54,7 @@ export class Dashboard {
     if (pass instanceof Error) return refusal(503, `this master cannot check the session now: ${pass.message}`);
     if (typeof pass !== "function") return refusal(401, pass.why);
     if (path === "/session") return jsonAnswer(200, {});
-    if (path === "/manifests") return parseManifests(request);
+    if (path === "/manifests") return this.#manifests.parse(request);
     if (path !== "/feed" && !OF_API.test(path)) return refusal(404, "there is no such page");
     const response = path === "/feed" ? this.#feeds.open(request, pass) : await this.#parts.ask(pass(request));
     const isValid = async (): Promise<boolean> => {

@@ -25,6 +25,7 @@ export {
   type ParsedYaml,
   parseLegacyYaml,
   parseManifestDocuments,
+  parseManifestSteps,
   parseStrictYaml,
   parseYaml,
   parseYamlSteps,

@@ -14,7 +14,7 @@ import {
   type YAMLMap,
 } from "yaml";
 import { type Bytes, runAll, type Steps, utf8Text } from "../../lib/base/index.ts";
-import { readYamlDocuments, readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../lib/base/yaml/index.ts";
+import { readYamlDocumentSteps, readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../lib/base/yaml/index.ts";
 import { isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.ts";
 import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.ts";
 import { NESTING_MAX, YAML_NODES_MAX } from "./limits.ts";
@@ -151,6 +151,8 @@ const FAULT_MESSAGES: ReadonlyMap<string, string> = new Map([
   ["MISSING_CHAR", "did not find expected quote, bracket, separator or space"],
   ["UNEXPECTED_TOKEN", "did not find expected node content"],
 ]);
+/** `Conversion` reads the scalars and finds repeated keys. The library's own search for those takes quadratic time. */
+const SYNTAX_ONLY = { schema: "failsafe", uniqueKeys: false, logLevel: "silent", version: "1.1", goSyntax: true } as const;
 /** Parses any YAML value. Throws DecodeError of kind "kind". */
 export const parseYaml = (body: Bytes | string): ParsedYaml => runAll(parseYamlSteps(body));
 /** Parses YAML that a release up to 0.3.0 stored: a lone CR does not end a line, and the last duplicate key wins. Throws DecodeError. */
@@ -159,12 +161,8 @@ export function* parseYamlSteps(body: Bytes | string, options: ReadOptions = {})
   const { keepsLoneCr = false, isConfiguration } = options;
   const text = typeof body === "string" ? body : utf8Text(body);
   const read = yield* readYamlSteps(text, {
-    schema: "failsafe",
-    uniqueKeys: false,
-    logLevel: "silent",
-    version: "1.1",
+    ...SYNTAX_ONLY,
     extraDocuments: "ignored",
-    goSyntax: true,
     goTokens: !isConfiguration,
     keepsLoneCr,
   });
@@ -177,28 +175,45 @@ export function* parseYamlSteps(body: Bytes | string, options: ReadOptions = {})
 }
 
 /** For configurations: a key that stands twice is refused, for one of its values would be dropped. Throws DecodeError. */
-export const parseStrictYaml = (text: string): Json => parseUnique(text, { isConfiguration: true });
+export const parseStrictYaml = (text: string): Json => runAll(parseUnique(text, { isConfiguration: true }));
 
 /** Reads a manifest as kubectl does, which ends the last line first. Unlike there, a repeated key is refused. Throws DecodeError. */
-const parseManifestYaml = (text: string): Json => parseUnique(text.endsWith("\n") ? text : `${text}\n`, {});
+const parseManifestYaml = (text: string): Steps<Json> => parseUnique(text.endsWith("\n") ? text : `${text}\n`, {});
 
 /** Splits multi-document YAML, and parses each document as YAML 1.1, as kubectl does. Empty documents are left out. */
-export function parseManifestDocuments(text: string): readonly Json[] {
-  const parsed = readYamlDocuments(text, { goSyntax: true, goTokens: true });
+export const parseManifestDocuments = (text: string): readonly Json[] => runAll(parseManifestSteps(text));
+
+/** Like `parseManifestDocuments`, in steps. `bytesMax` limits the size of all documents together, which aliases can multiply. */
+export function* parseManifestSteps(text: string, bytesMax = Number.POSITIVE_INFINITY): Steps<readonly Json[]> {
+  const parsed = yield* readYamlDocumentSteps(text, { ...SYNTAX_ONLY, goTokens: true });
   if (parsed.kind === "error") throw new SyntaxError(`invalid YAML in line ${parsed.line}: ${parsed.message}`);
-  return parsed.documents.flatMap(({ range }, index) => {
+  const values: Json[] = [];
+  let bytes = 0;
+  for (const [index, { range }] of parsed.documents.entries()) {
     // The `yaml` package gives a document's range as the offsets [start, end of the value, end including comments].
     const [start, , end] = range ?? [];
     try {
-      return parseManifestYaml(text.slice(start, end)) ?? [];
+      const value = yield* parseManifestYaml(text.slice(start, end));
+      bytes += estimateBytes(value);
+      if (bytes > bytesMax) throw broken("document contains excessive aliasing");
+      values.push(value ?? []);
     } catch (cause) {
       throw new SyntaxError(`invalid YAML in document ${index + 1}: ${(cause as Error).message}`, { cause });
     }
-  });
+  }
+  return values.flat();
 }
 
-function parseUnique(text: string, options: ReadOptions): Json {
-  const { value, repeated } = runAll(parseYamlSteps(text, { ...options, allowsOverrides: true }));
+/** Every value counts this much, in addition to its text. */
+const VALUE_BYTES = 8;
+function estimateBytes(value: Json): number {
+  if (typeof value !== "object" || value === null) return VALUE_BYTES + (typeof value === "string" ? value.length : 0);
+  if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + estimateBytes(item), VALUE_BYTES);
+  return Object.entries(value).reduce((sum, [key, inner]) => sum + key.length + estimateBytes(inner), VALUE_BYTES);
+}
+
+function* parseUnique(text: string, options: ReadOptions): Steps<Json> {
+  const { value, repeated } = yield* parseYamlSteps(text, { ...options, allowsOverrides: true });
   const [first] = repeated;
   if (first !== undefined) throw broken(`${first}: remove one`);
   return value;

@@ -92,6 +92,7 @@ async function loaded(
   return new Dashboard({
     pageFiles: readBundledFolder("page"),
     port,
+    clock,
     key: key(),
     sources,
     master: name,

@@ -45,6 +45,21 @@ test("pages of other origins and foreign names get nothing, not even with a sess
   expect(await of({ host: "rebound.example.com" })).toBe(421);
 });
 
+test("YAML is parsed only for a session, and within limits", async () => {
+  const page = await dashboard.signIn({ link: newLink() });
+  const parse = async (body: string, headers = page): Promise<string> => {
+    const { code, text } = await dashboard.ask("/manifests", { method: "POST", headers, body });
+    return `${code} ${text.slice(0, 200)}`;
+  };
+  expect(await parse("a: 9223372036854775807")).toBe('200 [{"a":9223372036854775807}]');
+  expect(await parse("a: 1", {})).toMatch(/^401 /);
+  expect(await parse("a: 1", { ...page, origin: "http://127.0.0.1:3000" })).toMatch(/^403 /);
+  // Each of these documents expands to 5 MB, which is within the limit.
+  const aliased = `a: &a ${"x".repeat(50_000)}\nb: [${"*a, ".repeat(100)}]\n---\n`;
+  expect(await parse(aliased.repeat(2))).toMatch(/^422 .*document 2: .*excessive aliasing/);
+  expect(await parse("#".repeat(3 * 1024 * 1024 + 1))).toMatch(/^413 .*too large/);
+});
+
 test("with a service account's token the page may do what the account may", async () => {
   const [accounts, rbac] = ["/api/v1/namespaces/default/serviceaccounts", "/apis/rbac.authorization.k8s.io/v1"];
   const metadata = { name: "masters-watcher" };

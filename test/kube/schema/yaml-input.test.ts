@@ -38,7 +38,7 @@ test("a manifest may override a merged key, which the API server reports", () =>
   const text = "{<<: {a: 1}, a: 2}";
   expect(parseManifestDocuments(text)).toEqual([{ a: 2 }]);
   expect(parseYaml(text).repeated).toEqual(['line 1: key "a" already set in map']);
-  expect(() => parseManifestDocuments("{a: 1, <<: {}, a: 2}")).toThrow("must be unique");
+  expect(() => parseManifestDocuments("{a: 1, <<: {}, a: 2}")).toThrow('key "a" already set in map: remove one');
 });
 
 test("a manifest's last line is ended, as by kubectl", () => {

@@ -3,6 +3,7 @@ export { listOverridden } from "./duplicates.ts";
 export { errorAt, expectKeys, expectMapping, type YamlFile } from "./fields.ts";
 export {
   readYaml,
+  readYamlDocumentSteps,
   readYamlDocuments,
   readYamlSteps,
   YAML_NESTING_MAX,

@@ -55,8 +55,6 @@ interface YamlOptions
   readonly goTokens?: boolean;
 }
 
-type Dialect = Pick<YamlOptions, "goSyntax" | "goTokens">;
-
 /** Parses one document synchronously. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlReadResult => runAll(readYamlSteps(text, options));
 
@@ -69,17 +67,28 @@ export function* readYamlSteps(
   return parsed.kind === "error" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
 
+type YamlDocuments = { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlReadError;
+
 /** Parses all documents of a file, including empty ones. The nesting and token limits apply as in `readYaml`. */
-export function readYamlDocuments(
+export const readYamlDocuments = (text: string): YamlDocuments => runAll(readYamlDocumentSteps(text));
+
+/** Like `readYamlDocuments`, but as a generator that yields regularly. */
+export function* readYamlDocumentSteps(
   text: string,
-  dialect: Dialect = {},
-): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlReadError {
-  const parsed = runAll(parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY, dialect));
+  { goSyntax = false, goTokens = false, ...options }: Omit<YamlOptions, "extraDocuments" | "keepsLoneCr"> = {},
+): Steps<YamlDocuments> {
+  const parsed = yield* parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY, { goSyntax, goTokens });
   if (parsed.kind === "error") return parsed;
-  const { tokens, lines, goSyntax } = parsed;
-  const documents = withoutStackTraces(() => [...new Composer().compose(tokens, true, text.length)]);
-  const error = documents.map((document) => firstError(document, goSyntax)).find((first) => first !== undefined);
-  return error === undefined ? { kind: "documents", documents, lines } : createSyntaxError(parsed, error);
+  const composed = new Composer(options).compose(parsed.tokens, true, text.length);
+  const documents: Document[] = [];
+  for (;;) {
+    const next = withoutStackTraces(() => composed.next());
+    if (next.done) return { kind: "documents", documents, lines: parsed.lines };
+    const error = firstError(next.value, goSyntax);
+    if (error !== undefined) return createSyntaxError(parsed, error);
+    documents.push(next.value);
+    yield;
+  }
 }
 
 const COLLECTIONS: readonly string[] = ["block-map", "block-seq", "flow-collection"];
