@@ -57,8 +57,8 @@ export function hideContainerInputs<T>(value: T, path = ""): T {
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, hideContainerInputs(inner, `${path}.${key}`)])) as T;
 }
 
-/** A refusal can quote a whole pod template, as JSON or in Go's notation. */
-export const quotesContainerInputs = (message: string): boolean => /\b(?:env|args|command)\\*"?:/i.test(message);
+/** A refusal can quote a whole pod template, as JSON or in Go's notation, or a diff of a pod that shows values without their field. */
+export const quotesContainerInputs = (message: string): boolean => /\b(?:env|args|command)\\*"?:|@@ -\d/i.test(message);
 
 const SECRETS_PREFIX = "/registry/secrets/";
 /** An API server can use another prefix in the store. A Secret then still begins with one of these, as protobuf or as JSON. */

@@ -74,7 +74,9 @@ export async function applyFaultCommand(dataDir: string, command: FaultCommand):
       `faults that kill a process can only be set from the command line: trimast fault --user NAME ${fault.kind} --pid PID`,
     );
   if (fault.kind === "kill-leader") {
-    if (command.onlyIfHarmless) throwIfHarmful(dataDir, view, "kill", { kind: "kill", name: view.quorum.leader ?? "" });
+    // During an election, any master may be the leader that is killed.
+    const targets = view.quorum.leader === null ? view.members.map(({ name }) => name) : [view.quorum.leader];
+    if (command.onlyIfHarmless) for (const name of targets) throwIfHarmful(dataDir, view, "kill", { kind: "kill", name });
     return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
   }
   const { hits } = await setClientFault(view, fault).catch((error: unknown) => {

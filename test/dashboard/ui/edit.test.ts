@@ -6,7 +6,7 @@ import { lineOf, lineOfSyntaxError, writeYaml } from "../../../src/dashboard/ui/
 import { runsIn } from "../../../src/dashboard/ui/parts/ansi.ts";
 import { diff } from "../../../src/dashboard/ui/parts/text-diff.ts";
 import { summarizeSides } from "../../../src/dashboard/ui/time/values.ts";
-import { parseManifestDocuments } from "../../../src/kube/schema/index.ts";
+import { parseManifestDocuments, parseManifestSteps } from "../../../src/kube/schema/index.ts";
 import { RUN_SEED } from "../../kit/seeds.ts";
 
 describe("YAML in the page", () => {
@@ -48,9 +48,15 @@ describe("YAML in the page", () => {
   test.each([
     ["a: 1\nb: [\nc: 2\n", 4],
     ["a: 1\n---\nb: 1\nc: !!int x\n", 2],
+    ["a: 1\n---\nb: 1\nb: 2\n", 4],
   ])("what is wrong in %j has its line", (text, line) => {
     const read = () => parseManifestDocuments(text);
     expect(read).toThrow(expect.toSatisfy(({ message }: Error) => lineOfSyntaxError(text, message) === line));
+  });
+  test("a long text is parsed in steps, and the library does not search its maps for repeated keys", () => {
+    const text = Array.from({ length: 1_000 }, (_, i) => `k${i}: v\n`).join("");
+    expect([...parseManifestSteps(text)].length).toBeGreaterThan(10);
+    expect(() => parseManifestDocuments(`${text}k0: again`)).toThrow('line 1001: key "k0" already set in map');
   });
   test("a field of a later object has its line in the whole text", () =>
     expect(lineOf("---\n# nothing\n--- # one\na: 1\n---\nitems:\n- a: 1\n- a: 2\n", "items[1].a", 1)).toBe(8));
@@ -93,6 +99,16 @@ describe("two people change an object", () => {
       conflicts: ["spec.replicas"],
     });
   });
+  test.each([
+    { mine: "abm", theirs: "tab", merged: "tabm" },
+    { mine: "abm", theirs: "ba", merged: "bam" },
+    { mine: "mab", theirs: "atb", merged: "matb" },
+    { mine: "ba", theirs: "tab", merged: "tba" },
+    { mine: "b", theirs: "tab", merged: "tb" },
+  ])("the named items ab keep both orders: $mine and $theirs give $merged", ({ mine, theirs, merged }) => {
+    const named = (names: string) => [...names].map((name) => ({ name }));
+    expect(merge({ base: named("ab"), mine: named(mine), theirs: named(theirs) })).toEqual({ value: named(merged), conflicts: [] });
+  });
 });
 
 test("a patch tests and replaces only what differs", () => {
@@ -100,6 +116,7 @@ test("a patch tests and replaces only what differs", () => {
   expect(toPatch(before, { labels: { "a/b": "2", constructor: null }, list: [1], status: { n: 1 } })).toEqual([
     { op: "test", path: "/labels/a~1b", value: "1" },
     { op: "add", path: "/labels/a~1b", value: "2" },
+    { op: "test", path: "/labels/constructor", value: null },
     { op: "add", path: "/labels/constructor", value: null },
     { op: "test", path: "/labels/gone", value: "x" },
     { op: "remove", path: "/labels/gone" },
@@ -110,6 +127,7 @@ test("the summary of a change shows where its sides differ", () => {
   const start = "x".repeat(100);
   expect(summarizeSides({ path: "", before: `${start}a`, after: `${start}b` })).toMatch(/^…x{15}a → …x{15}b$/);
   expect(summarizeSides({ path: "", before: 80, after: "80" })).toBe('80 → "80"');
+  expect(summarizeSides({ path: "", before: "\u0001", after: "a" })).toBe('"\\u0001" → a');
 });
 
 test("a difference shows what changed and a little around it", () => {

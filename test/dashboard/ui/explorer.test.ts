@@ -228,6 +228,39 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     expect([spec, status]).toEqual([{ ...odd, colour: "blue" }, { n: 2 }]);
   });
 
+  test("a save replaces neither what was added at the last moment, nor an object that was created anew", async () => {
+    const create = () => api.kubectl("create", "configmap", "contested", "--from-literal=a=b");
+    const isRefused = async (): Promise<void> => {
+      await press("Save");
+      await page.getByRole("paragraph").filter({ hasText: "Nothing was saved" }).getByRole("button").click();
+      await page.getByRole("button", { name: "Save" }).waitFor();
+    };
+    await create();
+    await edit("configmaps/default/contested", "name: contested", "name: contested\n  labels: {mine: a}");
+    await press("Review changes");
+    await page.getByRole("button", { name: "Save" }).waitFor();
+    await api.kubectl("delete", "configmap", "contested");
+    await create();
+    await isRefused();
+    const label = () => api.kubectl("label", "configmap", "contested", "theirs=b");
+    await page.route(/contested\?fieldValidation/, (route) => label().then(() => route.continue()), { times: 1 });
+    await isRefused();
+    await press("Save");
+    await page.getByText("contested is saved").waitFor();
+    expect(await api.kubectl("get", "configmap", "contested", "-o", "jsonpath={.metadata.labels}")).toBe('{"mine":"a","theirs":"b"}');
+  });
+
+  test("New takes the output of kubectl get", async () => {
+    await put("exported");
+    const text = await api.kubectl("get", "configmap", "exported", "-o", "yaml");
+    await api.kubectl("delete", "configmap", "exported");
+    await go("#/objects/configmaps/+");
+    await yaml().fill(text);
+    await press("Create");
+    await page.getByText("Created: ConfigMap exported").waitFor();
+    expect(await api.kubectl("get", "configmap", "exported", "-o", "jsonpath={.data.key}")).toBe(MARKUP);
+  });
+
   test("a draft outlasts Undo all, and the deletion of its object", async () => {
     await edit("widgets.example.com/default/odd", "colour: blue", "colour: precious");
     await press("Undo all");

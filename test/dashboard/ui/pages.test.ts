@@ -201,6 +201,10 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
       spec: { replicas: "x", template: { spec: { containers: [{ name: "a", env: [{ name: "PW", value: "plain-three" }] }] } } },
     };
     await expect(api.kubectl("patch", "deployment", "app", "--patch", JSON.stringify(wrong))).rejects.toThrow();
+    // The refusal has a diff of the last variable, which is too far down to show the name of its list.
+    await api.kubectl("run", "fixed", "--image=a", "--env=A=1", "--env=PW=plain-four");
+    const replace = JSON.stringify([{ op: "replace", path: "/spec/containers/0/env/1/value", value: "x" }]);
+    await expect(api.kubectl("patch", "pod", "fixed", "--type=json", "--patch", replace)).rejects.toThrow("plain-four");
     await page.getByRole("link", { name: "Doctor" }).click();
     let downloads = 0;
     page.on("download", () => downloads++);
@@ -217,12 +221,21 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     expect(text).not.toContain("users' text");
     expect(findMarkers(text)).toEqual([]);
     expect(text).toContain("env[DB_PASSWORD].value");
-    expect(text).not.toMatch(/plain-(one|two|three)/);
+    expect(text).not.toMatch(/plain-(one|two|three|four)/);
     expect(downloads).toBe(1);
 
     await page.route(/trimast\/history/, (route) => route.abort(), { times: 1 });
     await page.getByRole("button", { name: "Save the report" }).click();
     await page.getByRole("paragraph").filter({ hasText: "these parts could not be read: history" }).getByRole("button").click();
+  });
+
+  test("Doctor reads the cluster's facts again while it is open", async () => {
+    await page.getByRole("link", { name: "Doctor" }).click();
+    const versions = page.getByRole("region", { name: "Versions" });
+    await versions.waitFor();
+    const about = JSON.parse(await api.kubectl("get", "--raw", "/trimast/about"));
+    await page.route(/trimast\/about/, (route) => route.fulfill({ json: { ...about, version: "upgraded" } }), { times: 1 });
+    await versions.getByText("Trimast upgraded").waitFor();
   });
 
   test("nobody is kept out of any page, and a phone shows all of them", async () => {
@@ -384,6 +397,20 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
           .first()
           .waitFor();
       }
+    });
+
+    test("a deletion shows its object although the last change is compacted, and the oldest change says that its diff is unknown", async () => {
+      for (const name of ["aged", "edge"]) await api.kubectl("create", "configmap", name, `--from-literal=text=${name}-value`);
+      await api.kubectl("label", "configmap", "edge", "a=b");
+      const revision = await api.kubectl("get", "configmap", "edge", "--output=jsonpath={.metadata.resourceVersion}");
+      await callStore("kv/compaction", { revision, physical: true });
+      await api.kubectl("delete", "configmap", "aged");
+      await page.evaluate('location.hash = "#/time"');
+      await page.reload();
+      await (await open("aged", /deleted ConfigMap aged/)).getByText("aged-value").waitFor();
+      await page.keyboard.press("Escape");
+      await (await open("edge", /changed ConfigMap edge/)).getByText("so its diff is unknown").waitFor();
+      await page.keyboard.press("Escape");
     });
   });
   test("the pages had nothing to complain of", () => expect(complaints).toEqual([]));

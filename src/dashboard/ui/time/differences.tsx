@@ -1,4 +1,5 @@
 import { encodeJson } from "../../../lib/base/json/index.ts";
+import { isReadableText } from "../../server/feed/index.ts";
 import { DIFFERENCES_MAX, type Difference, type Value } from "../../server/history/index.ts";
 import { DiffLines } from "../parts/diff-lines.tsx";
 import { diff, diffParts } from "../parts/text-diff.ts";
@@ -57,6 +58,8 @@ function Sides({ before, after }: Difference) {
 
 /** A long single line, such as an annotation with JSON, is compared in pieces that end with a comma or a space. */
 function diffLongText(before: string, after: string) {
+  // Control characters are visible only with the escapes of JSON.
+  if (!isReadableText(before + after)) return [];
   if (before.includes("\n") || after.includes("\n")) return diff(before, after);
   const split = (text: string): string[] => text.split(/(?<=[, ])/);
   return Math.max(before.length, after.length) > SHORT_CHARS_MAX ? diffParts(split(before), split(after)) : [];

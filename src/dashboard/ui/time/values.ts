@@ -1,4 +1,5 @@
 import { encodeJson } from "../../../lib/base/json/index.ts";
+import { isReadableText } from "../../server/feed/index.ts";
 import type { ShownDifference, Value } from "../../server/history/index.ts";
 
 const CHARS_MAX = 60;
@@ -6,7 +7,7 @@ const CHARS_MAX = 60;
 const CONTEXT_CHARS = 15;
 
 const toText = (value: Value | undefined): string =>
-  value === undefined ? "nothing" : typeof value === "string" && value !== "" ? value : encodeJson(value);
+  value === undefined ? "nothing" : typeof value === "string" && value !== "" && isReadableText(value) ? value : encodeJson(value);
 
 /** Puts both sides of a difference on one line. Long ones begin near the first character that differs. */
 export function summarizeSides({ before, after }: ShownDifference): string {

@@ -1,9 +1,9 @@
 import { encodeJson } from "../../../../lib/base/json/index.ts";
 import type { Fields } from "../../../server/history/index.ts";
-import { fetchJson } from "../../api.ts";
+import { fetchJson, Refused } from "../../api.ts";
 import { type DiffLine, diff } from "../../parts/text-diff.ts";
 import type { Draft } from "./drafts.tsx";
-import { merge, toPatch } from "./merge.ts";
+import { merge, type PatchOperation, toPatch } from "./merge.ts";
 import { parseObjects } from "./problems.ts";
 import { writeYaml } from "./yaml.ts";
 
@@ -35,7 +35,9 @@ async function rebase(path: string, { baseText, text }: Draft) {
   if (mine === undefined || others.length > 0) throw new Error("The text must have exactly one object. New creates further ones.");
   const theirs = withoutNoise(current);
   const { value, conflicts } = merge({ base, mine, theirs });
-  return { theirs, conflicts, operations: toPatch(theirs, value) };
+  // A review says nothing about another object that has taken this one's name since.
+  const isSameObject: PatchOperation = { op: "test", path: "/metadata/uid", value: (theirs["metadata"] as Fields)["uid"] ?? null };
+  return { theirs, conflicts, operations: [isSameObject, ...toPatch(theirs, value)] };
 }
 
 const sendPatch = (path: string, body: string, query = ""): Promise<Fields> =>
@@ -53,9 +55,16 @@ export async function propose(path: string, draft: Draft): Promise<Proposal> {
   return { lines: diff(toComparedText(theirs), toComparedText(result)), patch, conflicts };
 }
 
-/** Returns false, and saves nothing, if somebody has changed the edited fields since the review. */
+/** Returns false, and saves nothing, if somebody has changed the edited fields or replaced the object since the review. */
 export async function save(path: string, draft: Draft, reviewed: Proposal): Promise<boolean> {
-  if (encodeJson((await rebase(path, draft)).operations) !== reviewed.patch) return false;
-  await sendPatch(path, reviewed.patch);
-  return true;
+  const isOutdated = async (): Promise<boolean> => encodeJson((await rebase(path, draft)).operations) !== reviewed.patch;
+  if (await isOutdated()) return false;
+  try {
+    await sendPatch(path, reviewed.patch);
+    return true;
+  } catch (error) {
+    // The API answers a failed test like an invalid value, and does not say which test it was.
+    if (error instanceof Refused && error.code === 422 && (await isOutdated())) return false;
+    throw error;
+  }
 }

@@ -32,7 +32,7 @@ export async function create(text: string, namespace: string, sent: Sent): Promi
       place = manifest.place;
       const path = await findCollection(object, namespace, hasCrd ? NEW_KIND.tries : 1);
       hasCrd ||= object["kind"] === "CustomResourceDefinition";
-      const body = encodeJson(object);
+      const body = encodeJson(withoutVersion(object));
       const earlierPath = earlier.get(body);
       if (earlierPath?.startsWith(`${path}/`) && (await readIfThere(earlierPath)) !== undefined) continue;
       const { metadata } = await fetchJson<{ readonly metadata?: { readonly name?: string } }>(`${path}?fieldValidation=Strict`, {
@@ -54,6 +54,13 @@ function flatten(object: Fields, place: Place): readonly { readonly object: Fiel
   if (typeof kind !== "string" || !kind.endsWith("List") || !isList(items) || !items.every(isFields)) return [{ object, place }];
   const inherited = kind === "List" ? {} : { apiVersion, kind: kind.slice(0, -"List".length) };
   return items.flatMap((item, i) => flatten({ ...inherited, ...item }, { ...place, prefix: `${place.prefix}items[${i}].` }));
+}
+
+/** kubectl drops this field too, so that the output of `kubectl get` can be created again. */
+function withoutVersion(object: Fields): Fields {
+  if (!isFields(object["metadata"])) return object;
+  const { resourceVersion, ...metadata } = object["metadata"];
+  return { ...object, metadata };
 }
 
 const readIfThere = <T>(path: string): Promise<T | undefined> =>

@@ -49,10 +49,24 @@ function byName(list: Value | undefined): Named | undefined {
   return items.size === list.length ? items : undefined;
 }
 
+/** The order is the person's if they have moved items, and otherwise the others'. A new item follows the items that preceded it. */
+function mergeOrder(base: Named, mine: Named, theirs: Named): readonly string[] {
+  const listShared = (items: Named, others: Named): readonly string[] => [...items.keys()].filter((name) => others.has(name));
+  const [leading, following] = isSame(listShared(mine, base), listShared(base, mine)) ? [theirs, mine] : [mine, theirs];
+  const names = [...leading.keys()];
+  let at = 0;
+  for (const name of following.keys()) {
+    if (!leading.has(name)) {
+      while (at < names.length && !following.has(names[at] as string)) at++;
+      names.splice(at, 0, name);
+    }
+    at = Math.max(at, names.indexOf(name) + 1);
+  }
+  return names;
+}
+
 function mergeNamed(base: Named, mine: Named, theirs: Named, path: string): Merged {
-  const hasMyOrder = !isSame([...mine.keys()], [...base.keys()]);
-  const names = new Set(hasMyOrder ? [...mine.keys(), ...theirs.keys()] : [...theirs.keys(), ...mine.keys()]);
-  const parts = [...names].map((name) =>
+  const parts = mergeOrder(base, mine, theirs).map((name) =>
     merge({ base: base.get(name), mine: mine.get(name), theirs: theirs.get(name) }, `${path}[${name}]`),
   );
   return { value: parts.flatMap(({ value }) => (value === undefined ? [] : [value])), conflicts: parts.flatMap((part) => part.conflicts) };
@@ -77,5 +91,6 @@ export function toPatch(before: Value | undefined, after: Value | undefined, pat
       );
   if (isSame(before, after)) return [];
   const change: PatchOperation = after === undefined ? { op: "remove", path } : { op: "add", path, value: after };
-  return before === undefined ? [change] : [{ op: "test", path, value: before }, change];
+  // Kubernetes lets a missing field pass a test against null. Without it, a new map would replace one that somebody has just added.
+  return [{ op: "test", path, value: before ?? null }, change];
 }

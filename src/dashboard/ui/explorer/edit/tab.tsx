@@ -88,10 +88,7 @@ function useEdit({ kind, object }: TabProps) {
   const finish = (proposal: Proposal): Promise<void> =>
     withDraft(async (fixed) => {
       if (!(await save(path, fixed, proposal))) {
-        showNotice(
-          `Nothing was saved, because the fields that you edited in ${name} have changed since the review. Review it again.`,
-          "bad",
-        );
+        showNotice(`Nothing was saved, because ${name} has changed since the review. Review it again.`, "bad");
         return review(fixed);
       }
       showNotice(`${name} is saved`);

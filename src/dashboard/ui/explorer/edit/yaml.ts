@@ -21,8 +21,10 @@ export function writeYaml(value: Value): string {
   return document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY });
 }
 
-/** `prettyErrors` scans the line again for each error, which is quadratic. */
-const listDocuments = (text: string): readonly Document.Parsed[] => [...parseAllDocuments(text, { version: "1.1", prettyErrors: false })];
+/** `prettyErrors` scans the line again for each error and `uniqueKeys` the map for each key, which is quadratic. */
+const listDocuments = (text: string): readonly Document.Parsed[] => [
+  ...parseAllDocuments(text, { version: "1.1", prettyErrors: false, uniqueKeys: false }),
+];
 const lineAt = (text: string, offset: number): number => text.slice(0, offset).split("\n").length;
 
 /** Returns the line of a field that the API named, such as spec.containers[0].image, or of the nearest one above it. */
