@@ -22,16 +22,17 @@ async function bench(args: readonly string[]): Promise<string> {
 }
 
 describe("a bench runs and prints what it measured; how fast is no test's business", () => {
-  test("failover and startup, with a peer where etcd is installed", async () => {
-    const answer = JSON.parse(await bench(["failover", "startup", "--short", "--json"])) as {
-      results: { bench: string; rows: { ours: number; peer?: number }[] }[];
-    };
-    expect(answer.results.map((r) => r.bench)).toEqual(["failover", "startup"]);
-    for (const row of answer.results.flatMap((r) => r.rows)) {
-      expect(row.ours).toBeGreaterThan(0);
-      expect(row.peer !== undefined).toBe(whereIs("etcd") !== undefined);
-    }
-  }, 600_000);
+  if (IS_LONG_RUN)
+    test("failover and startup, with a peer where etcd is installed", async () => {
+      const answer = JSON.parse(await bench(["failover", "startup", "--short", "--json"])) as {
+        results: { bench: string; rows: { ours: number; peer?: number }[] }[];
+      };
+      expect(answer.results.map((r) => r.bench)).toEqual(["failover", "startup"]);
+      for (const row of answer.results.flatMap((r) => r.rows)) {
+        expect(row.ours).toBeGreaterThan(0);
+        expect(row.peer !== undefined).toBe(whereIs("etcd") !== undefined);
+      }
+    }, 600_000);
 
   test("puts as a table", async () => {
     const table = await bench(["put", "--short", ...BRIEF]);

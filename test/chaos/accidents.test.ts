@@ -1,5 +1,6 @@
 import { existsSync, renameSync } from "node:fs";
 import { test, vi } from "vitest";
+import { sampleUnlessLong } from "../kit/long.ts";
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.ts";
@@ -15,7 +16,9 @@ const isLacking = lacks(probe === undefined ? NO_SMALL_DISK : undefined, missing
 
 // The tests run concurrently, because they mostly wait.
 vi.setConfig({ maxConcurrency: 3 });
-for (const accident of Object.values(ACCIDENTS)) {
+const PLAYED = sampleUnlessLong(Object.keys(ACCIDENTS), ["room", "copy", "torn-follower", "replacement", "torn-leader", "zeroed-write"]);
+for (const [name, accident] of Object.entries(ACCIDENTS)) {
+  if (!PLAYED.includes(name)) continue;
   test.skipIf(isLacking).concurrent(`${accident.says}: ${accident.expected}`, async ({ expect }) => {
     const result = await playAccident(TRIMAST, accident);
     const faults = faultsOf(accident, result);

@@ -1,3 +1,4 @@
+// Tier long: it is a short form of `npm run chaos -- commands`, and the commands have cases in test/integration.
 import { describe, expect, test } from "vitest";
 import { IS_LONG_RUN } from "../kit/long.ts";
 import { missingLinux } from "../kit/missing.ts";

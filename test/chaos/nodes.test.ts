@@ -1,3 +1,4 @@
+// Tier long: it is a short form of `npm run chaos -- nodes`, and test/integration/containers.test.ts kills nodes too.
 import { expect, test } from "vitest";
 import { lacks } from "../kit/needs.ts";
 import { missingForNodeCluster } from "../kit/node-cluster.ts";

@@ -1,3 +1,4 @@
+// Tier long: it is a short form of `npm run chaos -- procedures`, and test/integration has cases of moves, replacements and restores.
 import { expect } from "vitest";
 import { missingProgram } from "../kit/missing.ts";
 import { needing } from "../kit/needs.ts";

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestApi } from "../kit/api.ts";
 import { Helm, helmProgram } from "../kit/helm.ts";
-import { longCases } from "../kit/long.ts";
+import { IS_LONG_RUN, longCases } from "../kit/long.ts";
 import { missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { until } from "../kit/until.ts";
@@ -161,44 +161,45 @@ describe.concurrent.each(MAJORS)("helm %d", (major) => {
     }),
   );
 
-  chart("a database: its password and its disks outlive upgrades and the release", () =>
-    within("db", async (helm, objects) => {
-      await helm.run("install", "db", "ledger", "--set", "backup.enabled=true");
-      const password = at(await objects.get("secrets", "db-ledger"), "data", "password");
-      expect(Buffer.from(String(password), "base64").toString()).toMatch(/^[A-Za-z0-9]{24}$/);
-      const claims = ["data-db-ledger-0", "data-db-ledger-1", "data-db-ledger-2", "db-ledger-backup"];
-      await until("every member has a claim", async () => (await objects.names("persistentvolumeclaims")).join() === claims.join());
-      expect(await objects.get("services", "db-ledger-members")).toMatchObject({
-        spec: { clusterIP: "None", publishNotReadyAddresses: true },
-      });
-      const checksum = at(await objects.get("statefulsets", "db-ledger"), ...POD_ANNOTATIONS, "checksum/parameters");
+  if (IS_LONG_RUN)
+    chart("a database: its password and its disks outlive upgrades and the release", () =>
+      within("db", async (helm, objects) => {
+        await helm.run("install", "db", "ledger", "--set", "backup.enabled=true");
+        const password = at(await objects.get("secrets", "db-ledger"), "data", "password");
+        expect(Buffer.from(String(password), "base64").toString()).toMatch(/^[A-Za-z0-9]{24}$/);
+        const claims = ["data-db-ledger-0", "data-db-ledger-1", "data-db-ledger-2", "db-ledger-backup"];
+        await until("every member has a claim", async () => (await objects.names("persistentvolumeclaims")).join() === claims.join());
+        expect(await objects.get("services", "db-ledger-members")).toMatchObject({
+          spec: { clusterIP: "None", publishNotReadyAddresses: true },
+        });
+        const checksum = at(await objects.get("statefulsets", "db-ledger"), ...POD_ANNOTATIONS, "checksum/parameters");
 
-      const values = ["--set", "backup.enabled=true,members=2,parameters.max_connections=200,networkPolicy.allowedNamespaces={reports}"];
-      await helm.run("upgrade", "db", "ledger", ...values);
-      expect(at(await objects.get("secrets", "db-ledger"), "data", "password")).toBe(password);
-      const second = await objects.get("statefulsets", "db-ledger");
-      expect(at(second, "spec", "replicas")).toBe(2);
-      expect(at(second, ...POD_ANNOTATIONS, "checksum/parameters")).not.toBe(checksum);
-      expect(at(await objects.get("networkpolicies", "db-ledger"), "spec", "ingress", 1, "from")).toEqual([
-        { podSelector: {} },
-        { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "reports" } } },
-      ]);
-      await until("the third has gone", async () => (await objects.names("pods")).join() === "db-ledger-0,db-ledger-1");
-      expect(await helm.fails("upgrade", "db", "ledger", ...values, "--set", "persistence.size=4Gi")).toContain(
-        "spec.volumeClaimTemplates: Invalid value",
-      );
-      expect(await helm.history("db")).toEqual(["superseded", "deployed", "failed"]);
-      await helm.run("rollback", "db", "1");
-      expect(at(await objects.get("statefulsets", "db-ledger"), "spec", "replicas")).toBe(3);
+        const values = ["--set", "backup.enabled=true,members=2,parameters.max_connections=200,networkPolicy.allowedNamespaces={reports}"];
+        await helm.run("upgrade", "db", "ledger", ...values);
+        expect(at(await objects.get("secrets", "db-ledger"), "data", "password")).toBe(password);
+        const second = await objects.get("statefulsets", "db-ledger");
+        expect(at(second, "spec", "replicas")).toBe(2);
+        expect(at(second, ...POD_ANNOTATIONS, "checksum/parameters")).not.toBe(checksum);
+        expect(at(await objects.get("networkpolicies", "db-ledger"), "spec", "ingress", 1, "from")).toEqual([
+          { podSelector: {} },
+          { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "reports" } } },
+        ]);
+        await until("the third has gone", async () => (await objects.names("pods")).join() === "db-ledger-0,db-ledger-1");
+        expect(await helm.fails("upgrade", "db", "ledger", ...values, "--set", "persistence.size=4Gi")).toContain(
+          "spec.volumeClaimTemplates: Invalid value",
+        );
+        expect(await helm.history("db")).toEqual(["superseded", "deployed", "failed"]);
+        await helm.run("rollback", "db", "1");
+        expect(at(await objects.get("statefulsets", "db-ledger"), "spec", "replicas")).toBe(3);
 
-      await removed(helm, objects, "db", ["statefulsets", "services", "secrets", "networkpolicies"]);
-      expect(await objects.names("persistentvolumeclaims")).toEqual(claims);
-      // What was kept is taken over by the next release of the same name; the password went with its secret.
-      await helm.run("install", "db", "ledger", "--set", "backup.enabled=true,auth.password=known");
-      expect(at(await objects.get("secrets", "db-ledger"), "data", "password")).toBe(Buffer.from("known").toString("base64"));
-      await removed(helm, objects, "db", ["statefulsets"]);
-    }),
-  );
+        await removed(helm, objects, "db", ["statefulsets", "services", "secrets", "networkpolicies"]);
+        expect(await objects.names("persistentvolumeclaims")).toEqual(claims);
+        // What was kept is taken over by the next release of the same name; the password went with its secret.
+        await helm.run("install", "db", "ledger", "--set", "backup.enabled=true,auth.password=known");
+        expect(at(await objects.get("secrets", "db-ledger"), "data", "password")).toBe(Buffer.from("known").toString("base64"));
+        await removed(helm, objects, "db", ["statefulsets"]);
+      }),
+    );
 
   chart("an operator: its kind first, then what it may, what is refused, and what belongs to another release", () =>
     within("operator", async (helm, objects) => {
@@ -231,77 +232,79 @@ describe.concurrent.each(MAJORS)("helm %d", (major) => {
     }),
   );
 
-  chart("batch work: hooks in their order, those that fail, and those that go", () =>
-    within("batch", async (helm, objects) => {
-      await helm.run("install", "night", "nightly", "--timeout", "150s");
-      expect(await objects.names("jobs")).toEqual(["night-migrate"]);
-      const migrate = await objects.get("jobs", "night-migrate");
-      const cron = await objects.get("cronjobs", "night-report");
-      expect(cron).toMatchObject({ spec: { timeZone: "Etc/UTC", concurrencyPolicy: "Forbid", suspend: false } });
-      const ended = String(at(migrate, "status", "completionTime"));
-      expect(Date.parse(String(at(cron, "metadata", "creationTimestamp")))).toBeGreaterThanOrEqual(Date.parse(ended));
-      const needed = await objects.get("configmaps", "night-migrations");
-      expect(Number(at(needed, "metadata", "resourceVersion"))).toBeLessThan(Number(at(migrate, "metadata", "resourceVersion")));
+  if (IS_LONG_RUN)
+    chart("batch work: hooks in their order, those that fail, and those that go", () =>
+      within("batch", async (helm, objects) => {
+        await helm.run("install", "night", "nightly", "--timeout", "150s");
+        expect(await objects.names("jobs")).toEqual(["night-migrate"]);
+        const migrate = await objects.get("jobs", "night-migrate");
+        const cron = await objects.get("cronjobs", "night-report");
+        expect(cron).toMatchObject({ spec: { timeZone: "Etc/UTC", concurrencyPolicy: "Forbid", suspend: false } });
+        const ended = String(at(migrate, "status", "completionTime"));
+        expect(Date.parse(String(at(cron, "metadata", "creationTimestamp")))).toBeGreaterThanOrEqual(Date.parse(ended));
+        const needed = await objects.get("configmaps", "night-migrations");
+        expect(Number(at(needed, "metadata", "resourceVersion"))).toBeLessThan(Number(at(migrate, "metadata", "resourceVersion")));
 
-      const stuck = await helm.fails(
-        "upgrade",
-        "night",
-        "nightly",
-        "--set",
-        "migrate.nodeSelector.kind=none,suspend=true",
-        "--timeout",
-        "15s",
-      );
-      expect(stuck).toContain("pre-upgrade hooks failed");
-      expect(at(await objects.get("cronjobs", "night-report"), "spec", "suspend")).toBe(false);
-      await helm.run("upgrade", "night", "nightly", "--set", "suspend=true,announce=false", "--timeout", "150s");
-      expect(at(await objects.get("cronjobs", "night-report"), "spec", "suspend")).toBe(true);
-      expect(at(await objects.get("configmaps", "night-migrations"), "data", "revision")).toBe("3");
-      expect(at(await objects.get("jobs", "night-migrate"), "metadata", "uid")).not.toBe(at(migrate, "metadata", "uid"));
-      expect(await helm.history("night")).toEqual(["superseded", "failed", "deployed"]);
-      await removed(helm, objects, "night", ["cronjobs"]);
-      expect(await objects.names("jobs")).toEqual(["night-migrate"]);
-    }),
-  );
+        const stuck = await helm.fails(
+          "upgrade",
+          "night",
+          "nightly",
+          "--set",
+          "migrate.nodeSelector.kind=none,suspend=true",
+          "--timeout",
+          "15s",
+        );
+        expect(stuck).toContain("pre-upgrade hooks failed");
+        expect(at(await objects.get("cronjobs", "night-report"), "spec", "suspend")).toBe(false);
+        await helm.run("upgrade", "night", "nightly", "--set", "suspend=true,announce=false", "--timeout", "150s");
+        expect(at(await objects.get("cronjobs", "night-report"), "spec", "suspend")).toBe(true);
+        expect(at(await objects.get("configmaps", "night-migrations"), "data", "revision")).toBe("3");
+        expect(at(await objects.get("jobs", "night-migrate"), "metadata", "uid")).not.toBe(at(migrate, "metadata", "uid"));
+        expect(await helm.history("night")).toEqual(["superseded", "failed", "deployed"]);
+        await removed(helm, objects, "night", ["cronjobs"]);
+        expect(await objects.names("jobs")).toEqual(["night-migrate"]);
+      }),
+    );
 
-  chart("several charts under one: conditions, tags, a library, and what the cluster must be able to do", () =>
-    within("umbrella", async (helm, objects) => {
-      expect(await helm.fails("install", "p", "platform", "--set", "domain=NO!,mailer.replicas=11")).toMatch(
-        /values don't meet the specifications of the schema\(s\)/,
-      );
-      expect(await helm.fails("install", "p", "platform", "--set", "mailer.queue=")).toContain("a worker must have a queue");
-      expect(await failsForTooOld(helm)).toContain("chart requires kubeVersion: >=1.99.0-0 which is incompatible with Kubernetes v1.37");
-      expect(await objects.names("secrets", "owner=helm")).toEqual([]);
+  if (IS_LONG_RUN)
+    chart("several charts under one: conditions, tags, a library, and what the cluster must be able to do", () =>
+      within("umbrella", async (helm, objects) => {
+        expect(await helm.fails("install", "p", "platform", "--set", "domain=NO!,mailer.replicas=11")).toMatch(
+          /values don't meet the specifications of the schema\(s\)/,
+        );
+        expect(await helm.fails("install", "p", "platform", "--set", "mailer.queue=")).toContain("a worker must have a queue");
+        expect(await failsForTooOld(helm)).toContain("chart requires kubeVersion: >=1.99.0-0 which is incompatible with Kubernetes v1.37");
+        expect(await objects.names("secrets", "owner=helm")).toEqual([]);
 
-      await helm.run("install", "p", "platform", ...WAIT);
-      expect(await objects.names("deployments")).toEqual(["p-cache", "p-mailer"]);
-      expect(at(await objects.get("configmaps", "p-entry"), "data")).toMatchObject({
-        kubernetes: expect.stringMatching(/^v1\.37\./),
-        minor: "37",
-        hasPolicies: "true",
-        hasNonsense: "false",
-        cache: "p-cache:6379",
-      });
-      expect(at(await objects.get("deployments", "p-cache"), ...POD_ANNOTATIONS)).toEqual({ memory: "32Mi" });
-      // The limit range is installed before the deployments, and its defaults are in their pods.
-      const [pod = ""] = await objects.names("pods", "app.kubernetes.io/component=mailer");
-      expect(at(await objects.get("pods", pod), "spec", "containers", 0, "resources")).toEqual({
-        limits: { memory: "64Mi" },
-        requests: { cpu: "10m", memory: "16Mi" },
-      });
-      await until("pods are counted", async () => at(await objects.get("resourcequotas", "p"), "status", "used", "pods") === "2");
+        await helm.run("install", "p", "platform", ...WAIT);
+        expect(await objects.names("deployments")).toEqual(["p-cache", "p-mailer"]);
+        expect(at(await objects.get("configmaps", "p-entry"), "data")).toMatchObject({
+          kubernetes: expect.stringMatching(/^v1\.37\./),
+          minor: "37",
+          hasPolicies: "true",
+          hasNonsense: "false",
+          cache: "p-cache:6379",
+        });
+        expect(at(await objects.get("deployments", "p-cache"), ...POD_ANNOTATIONS)).toEqual({ memory: "32Mi" });
+        // The limit range is installed before the deployments, and its defaults are in their pods.
+        const [pod = ""] = await objects.names("pods", "app.kubernetes.io/component=mailer");
+        expect(at(await objects.get("pods", pod), "spec", "containers", 0, "resources")).toEqual({
+          limits: { memory: "64Mi" },
+          requests: { cpu: "10m", memory: "16Mi" },
+        });
+        await until("pods are counted", async () => at(await objects.get("resourcequotas", "p"), "status", "used", "pods") === "2");
 
-      await helm.run("upgrade", "p", "platform", "--set", "indexer.enabled=true,cache.enabled=false", ...WAIT);
-      expect(await objects.names("deployments")).toEqual(["p-indexer", "p-mailer"]);
-      expect(await objects.get("services", "p-cache")).toBeUndefined();
-      await helm.run("upgrade", "p", "platform", "--reuse-values", "--set", "tags.background=false,cache.enabled=true", ...WAIT);
-      // A condition goes before a tag; without one the tag decides.
-      expect(await objects.names("deployments")).toEqual(["p-cache", "p-indexer"]);
-      await helm.run("rollback", "p", "1", ...WAIT);
-      expect(await objects.names("deployments")).toEqual(["p-cache", "p-mailer"]);
-      await removed(helm, objects, "p", ["deployments", "resourcequotas", "limitranges", "services"]);
-    }),
-  );
+        await helm.run("upgrade", "p", "platform", "--set", "indexer.enabled=true,cache.enabled=false", ...WAIT);
+        expect(await objects.names("deployments")).toEqual(["p-indexer", "p-mailer"]);
+        expect(await objects.get("services", "p-cache")).toBeUndefined();
+        await helm.run("upgrade", "p", "platform", "--reuse-values", "--set", "tags.background=false,cache.enabled=true", ...WAIT);
+        // A condition goes before a tag; without one the tag decides.
+        expect(await objects.names("deployments")).toEqual(["p-cache", "p-indexer"]);
+        await helm.run("rollback", "p", "1", ...WAIT);
+        expect(await objects.names("deployments")).toEqual(["p-cache", "p-mailer"]);
+        await removed(helm, objects, "p", ["deployments", "resourcequotas", "limitranges", "services"]);
+      }),
+    );
 });
 
 /** What people do between two upgrades. */

@@ -1,4 +1,5 @@
-// The short form of `npm run chaos -- bugs`. It plays only faults whose verdicts do not depend on the speed of the machine.
+// Tier long: it is a short form of `npm run chaos -- bugs`, and faults and verdicts have cases in client-faults.test.ts and run-application.test.ts.
+// It plays only faults whose verdicts do not depend on the speed of the machine.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { missingLinux } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";

@@ -1,10 +1,12 @@
 // A command that starts processes exits with 3 if one of them has ended, and with 0 if they only wait for others.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
 import { until } from "../kit/until.ts";
 
 const D = ["--data-dir", "d"] as const;
@@ -48,24 +50,25 @@ test("nodes that end: restart, start --all and up exit with 3, and start the oth
   expect(await at.run(UP)).toMatchObject({ code: 3, stderr: expect.stringContaining("s.yaml:1:1") });
 });
 
-test("a master that ends: up, start --all and restart exit with 3; one that waits for a majority is no failure", async () => {
-  // This registers the data directory with the workshop, which stops its processes after the test.
-  await at.run(["status", ...D]);
-  const expectEnded = ({ code, stderr, killed }: Awaited<ReturnType<typeof runAndKill>>): void =>
-    expect([code, stderr]).toEqual([3, expect.stringContaining(`TE0404 ${killed} exited after starting`)]);
-  // Each command has more to do after the line: the nodes start, or the next master.
-  const follower = (leader: string): string => (leader === "m3" ? "m2" : "m3");
-  expectEnded(await runAndKill([...UP, "--nodes", "20", "--json"], /"event":"ready".*"leader":"(m\d)"/, follower));
-  await at.done("down", ...D);
+if (IS_LONG_RUN)
+  test("a master that ends: up, start --all and restart exit with 3; one that waits for a majority is no failure", async () => {
+    // This registers the data directory with the workshop, which stops its processes after the test.
+    await at.run(["status", ...D]);
+    const expectEnded = ({ code, stderr, killed }: Awaited<ReturnType<typeof runAndKill>>): void =>
+      expect([code, stderr]).toEqual([3, expect.stringContaining(`TE0404 ${killed} exited after starting`)]);
+    // Each command has more to do after the line: the nodes start, or the next master.
+    const follower = (leader: string): string => (leader === "m3" ? "m2" : "m3");
+    expectEnded(await runAndKill([...UP, "--nodes", "20", "--json"], /"event":"ready".*"leader":"(m\d)"/, follower));
+    await at.done("down", ...D);
 
-  expect(await at.run(["start", "m1", ...D])).toMatchObject({ code: 0, stdout: expect.stringContaining("NO QUORUM") });
-  await at.done("start", "m2", ...D);
-  await at.done("wait", "--for", "quorum", ...D);
-  expectEnded(await runAndKill(["start", "--all", ...D], /(m3) started/));
+    expect(await at.run(["start", "m1", ...D])).toMatchObject({ code: 0, stdout: expect.stringContaining("NO QUORUM") });
+    await at.done("start", "m2", ...D);
+    await at.done("wait", "--for", "quorum", ...D);
+    expectEnded(await runAndKill(["start", "--all", ...D], /(m3) started/));
 
-  await at.done("start", "m3", ...D);
-  expectEnded(await runAndKill(["restart", "--rolling", ...D], /(m\d) restarted/));
-});
+    await at.done("start", "m3", ...D);
+    expectEnded(await runAndKill(["restart", "--rolling", ...D], /(m\d) restarted/));
+  });
 
 test("beside a foreground up, start exits with 3 and names the log of a master that cannot listen", async () => {
   const up = at.run([...UP.filter((flag) => flag !== "--detach"), "--roles", "store"]);

@@ -10,6 +10,7 @@ import { Workshop } from "../kit/command-line.ts";
 import { has } from "../kit/etcd.ts";
 import { clusterFlag } from "../kit/etcd-member.ts";
 import { KILLER } from "../kit/killer.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
 import { missingLinux, missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { until } from "../kit/until.ts";
@@ -177,29 +178,30 @@ describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trima
     expect(await start(third), violation("different data is in one cluster")).toContain("restore the same backup");
   });
 
-  test("finishes a conversion that is killed again and again, with the log on another disk", async () => {
-    const otherDisk = mkdtempSync("/dev/shm/trimast-move-");
-    onTestFinished(() => rmSync(otherDisk, { recursive: true }));
-    first.flags = [...first.flags, "--wal-dir", join(otherDisk, "log")];
-    restore(first, "newer");
-    const steps = [
-      "renameSync .*/snap/db",
-      "renameSync .*\\.snap",
-      "renameSync .*\\.wal",
-      "renameSync .*/identity.json",
-      "rmSync .*/restoring.new/wal/.*",
-      "renameSync .*/converted-etcd-1",
-    ];
-    for (const step of steps) {
-      killAt(step);
-      expect(first.files(/^member\/snap\/db$/), step).toHaveLength(1);
-    }
-    await expect(open({ dataDir: first.dataDir })).rejects.toThrow("did not finish");
-    expect(await start(first), violation("the restored data is lost")).toBe("newer");
-    expect(first.files(/^member\/converted-etcd-1\/member\/wal\/.*\.wal$/)).toHaveLength(1);
-    expect(first.files(/converting/)).toEqual([]);
-    expect(readdirSync(first.dataDir)).toEqual(["member"]);
-  });
+  if (IS_LONG_RUN)
+    test("finishes a conversion that is killed again and again, with the log on another disk", async () => {
+      const otherDisk = mkdtempSync("/dev/shm/trimast-move-");
+      onTestFinished(() => rmSync(otherDisk, { recursive: true }));
+      first.flags = [...first.flags, "--wal-dir", join(otherDisk, "log")];
+      restore(first, "newer");
+      const steps = [
+        "renameSync .*/snap/db",
+        "renameSync .*\\.snap",
+        "renameSync .*\\.wal",
+        "renameSync .*/identity.json",
+        "rmSync .*/restoring.new/wal/.*",
+        "renameSync .*/converted-etcd-1",
+      ];
+      for (const step of steps) {
+        killAt(step);
+        expect(first.files(/^member\/snap\/db$/), step).toHaveLength(1);
+      }
+      await expect(open({ dataDir: first.dataDir })).rejects.toThrow("did not finish");
+      expect(await start(first), violation("the restored data is lost")).toBe("newer");
+      expect(first.files(/^member\/converted-etcd-1\/member\/wal\/.*\.wal$/)).toHaveLength(1);
+      expect(first.files(/converting/)).toEqual([]);
+      expect(readdirSync(first.dataDir)).toEqual(["member"]);
+    });
 
   test.for([
     ["member", "member/wal", "member/backend"],

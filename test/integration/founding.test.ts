@@ -1,9 +1,11 @@
 // A start never bootstraps a new cluster by accident, and the command that each refusal suggests works.
+
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { open } from "../../src/library/entries/kv.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { memberFlags } from "../kit/etcd-member.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
 import { advised, askAt, MachineFolders, putKey, readKeys } from "../kit/machine-folders.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
@@ -157,81 +159,85 @@ describe("masters with directories of their own", () => {
     expect(await lan.keys(2), LOST).toEqual(["kept"]);
   });
 
-  test("a first start that is killed founds when it is repeated", async () => {
-    for (const written of ["m1/LOCK", "m1/wal", "m1/backend", "started"]) {
-      const { child } = lan.start(1, "one.yaml");
-      await until(`${written} exists`, () => existsSync(at.path("h1", written)) || child.exitCode !== null, { everyMs: 1 });
-      await lan.kill(1);
+  if (IS_LONG_RUN)
+    test("a first start that is killed founds when it is repeated", async () => {
+      for (const written of ["m1/LOCK", "m1/wal", "m1/backend", "started"]) {
+        const { child } = lan.start(1, "one.yaml");
+        await until(`${written} exists`, () => existsSync(at.path("h1", written)) || child.exitCode !== null, { everyMs: 1 });
+        await lan.kill(1);
+        lan.start(1, "one.yaml");
+        await lan.put(1, written);
+        expect(await lan.keys(1), LOST).toEqual([written]);
+        await lan.kill(1);
+        wipe("h1");
+      }
+    });
+
+  if (IS_LONG_RUN)
+    test("new ones do not found a second cluster, and join by the command that is named", async () => {
       lan.start(1, "one.yaml");
-      await lan.put(1, written);
-      expect(await lan.keys(1), LOST).toEqual([written]);
-      await lan.kill(1);
-      wipe("h1");
-    }
-  });
-
-  test("new ones do not found a second cluster, and join by the command that is named", async () => {
-    lan.start(1, "one.yaml");
-    await lan.put(1, "kept");
-    const refusals = await Promise.all([2, 3].map((n) => lan.refusal(lan.start(n, "three.yaml"))));
-    for (const [i, refusal] of refusals.entries()) {
-      expect(refusal).toMatch(/TE0120 m1 at.*stop all old members first/);
-      expect(readdirSync(at.path(`h${i + 2}/m${i + 2}`))).toEqual(["LOCK"]);
-      // For m2, `rejoin` runs twice. The second run finds the member already added.
-      for (let time = 0; time < 2 - i; time++) await at.done(...advised(refusal, "rejoin"), "--timeout", "3s");
-      // A learner that has not started does not affect the quorum.
       await lan.put(1, "kept");
-      lan.start(i + 2, "three.yaml");
-      expect(await lan.keys(i + 2), LOST).toEqual(["kept"]);
-    }
-    const { members } = await lan.ask(1, (api, context) => api.memberList(context, { linearizable: true }));
-    expect(members.map((m) => m.isLearner)).toEqual([false, false, false]);
-  });
+      const refusals = await Promise.all([2, 3].map((n) => lan.refusal(lan.start(n, "three.yaml"))));
+      for (const [i, refusal] of refusals.entries()) {
+        expect(refusal).toMatch(/TE0120 m1 at.*stop all old members first/);
+        expect(readdirSync(at.path(`h${i + 2}/m${i + 2}`))).toEqual(["LOCK"]);
+        // For m2, `rejoin` runs twice. The second run finds the member already added.
+        for (let time = 0; time < 2 - i; time++) await at.done(...advised(refusal, "rejoin"), "--timeout", "3s");
+        // A learner that has not started does not affect the quorum.
+        await lan.put(1, "kept");
+        lan.start(i + 2, "three.yaml");
+        expect(await lan.keys(i + 2), LOST).toEqual(["kept"]);
+      }
+      const { members } = await lan.ask(1, (api, context) => api.memberList(context, { linearizable: true }));
+      expect(members.map((m) => m.isLearner)).toEqual([false, false, false]);
+    });
 
-  test("two that founded one while the first was away say which directory is in the way", async () => {
-    const second = [2, 3].map((n) => lan.start(n, "three.yaml"));
-    await lan.put(2, "second");
-    lan.start(1, "one.yaml");
-    await lan.put(1, "kept");
-    await until("m2 reports it", () =>
-      /another cluster.*h2\/m2 contains a separately bootstrapped cluster.*trimast rejoin m2/.test(second[0]?.output() ?? ""),
-    );
-    await lan.kill(2, 3);
-    // Only one learner is allowed at a time, so the second `rejoin` finds that slot taken.
-    const rejoin = (n: number) => ["rejoin", `m${n}`, "--config", "three.yaml", "--data-dir", `h${n}`];
-    await at.done(...rejoin(2));
-    expect((await at.run(rejoin(3))).stderr).toMatch(/would lose the quorum: start the learner [0-9a-f]+/);
-    await lan.put(1, "kept");
-    for (const n of [2, 3]) {
-      if (n === 3) await at.done(...rejoin(n));
-      lan.start(n, "three.yaml");
-      expect(await lan.keys(n), LOST).toEqual(["kept"]);
-    }
-  });
+  if (IS_LONG_RUN)
+    test("two that founded one while the first was away say which directory is in the way", async () => {
+      const second = [2, 3].map((n) => lan.start(n, "three.yaml"));
+      await lan.put(2, "second");
+      lan.start(1, "one.yaml");
+      await lan.put(1, "kept");
+      await until("m2 reports it", () =>
+        /another cluster.*h2\/m2 contains a separately bootstrapped cluster.*trimast rejoin m2/.test(second[0]?.output() ?? ""),
+      );
+      await lan.kill(2, 3);
+      // Only one learner is allowed at a time, so the second `rejoin` finds that slot taken.
+      const rejoin = (n: number) => ["rejoin", `m${n}`, "--config", "three.yaml", "--data-dir", `h${n}`];
+      await at.done(...rejoin(2));
+      expect((await at.run(rejoin(3))).stderr).toMatch(/would lose the quorum: start the learner [0-9a-f]+/);
+      await lan.put(1, "kept");
+      for (const n of [2, 3]) {
+        if (n === 3) await at.done(...rejoin(n));
+        lan.start(n, "three.yaml");
+        expect(await lan.keys(n), LOST).toEqual(["kept"]);
+      }
+    });
 
-  test("one that missed a restore is refused, at its start or when the others come", async () => {
-    await startThree();
-    const before = (await lan.put(1, "/registry/pods/default/a")).header;
-    await at.done("snapshot", "save", "b.db", "--data-dir", "h1");
-    await lan.close();
-    wipe("h1/m1", "h2");
-    const restore = (n: number, dataDir: string, ...flags: readonly string[]) =>
-      at.done("snapshot", "restore", "b.db", "--config", "three.yaml", "--name", `m${n}`, "--data-dir", dataDir, ...flags);
-    for (const n of [1, 2]) expect(await restore(n, `h${n}`)).toContain("revision raised by 1000000000");
-    expect(await restore(1, "plain", "--bump-revision", "0")).toContain(`at revision ${before.revision}:`);
-    const early = lan.start(3, "three.yaml");
-    await lan.ask(3, (api, context) => api.status(context));
-    for (const n of [1, 2]) lan.start(n, "three.yaml");
-    const after = (await lan.put(1, "new")).header;
-    expect([after.memberId, after.revision]).toEqual([before.memberId, before.revision + 1_000_000_001]);
-    expect(after.clusterId).not.toBe(before.clusterId);
-    expect(await lan.refusal(early)).toMatch(/from before a restore.*trimast rejoin m3/);
-    const refusal = await lan.refusal(lan.start(3, "three.yaml"));
-    expect(refusal).toContain("TE0120 this master's data is from before a restore");
-    await at.done(...advised(refusal, "rejoin"));
-    lan.start(3, "three.yaml");
-    expect(await lan.keys(3), LOST).toContain("new");
-  });
+  if (IS_LONG_RUN)
+    test("one that missed a restore is refused, at its start or when the others come", async () => {
+      await startThree();
+      const before = (await lan.put(1, "/registry/pods/default/a")).header;
+      await at.done("snapshot", "save", "b.db", "--data-dir", "h1");
+      await lan.close();
+      wipe("h1/m1", "h2");
+      const restore = (n: number, dataDir: string, ...flags: readonly string[]) =>
+        at.done("snapshot", "restore", "b.db", "--config", "three.yaml", "--name", `m${n}`, "--data-dir", dataDir, ...flags);
+      for (const n of [1, 2]) expect(await restore(n, `h${n}`)).toContain("revision raised by 1000000000");
+      expect(await restore(1, "plain", "--bump-revision", "0")).toContain(`at revision ${before.revision}:`);
+      const early = lan.start(3, "three.yaml");
+      await lan.ask(3, (api, context) => api.status(context));
+      for (const n of [1, 2]) lan.start(n, "three.yaml");
+      const after = (await lan.put(1, "new")).header;
+      expect([after.memberId, after.revision]).toEqual([before.memberId, before.revision + 1_000_000_001]);
+      expect(after.clusterId).not.toBe(before.clusterId);
+      expect(await lan.refusal(early)).toMatch(/from before a restore.*trimast rejoin m3/);
+      const refusal = await lan.refusal(lan.start(3, "three.yaml"));
+      expect(refusal).toContain("TE0120 this master's data is from before a restore");
+      await at.done(...advised(refusal, "rejoin"));
+      lan.start(3, "three.yaml");
+      expect(await lan.keys(3), LOST).toContain("new");
+    });
 
   test("a restored directory starts with `trimast etcd`, and not with another configuration or beside new founders", async () => {
     lan.start(1, "one.yaml");
@@ -301,37 +307,39 @@ describe(FORCE, () => {
     expect(existsSync(at.path("h1/m1/forced"))).toBe(false);
   });
 
-  test("stops running masters that had lost their quorum, also for later starts, until an operator overrules that on one", async () => {
-    await startThree();
-    await lan.kill(1);
-    await lan.put(2, "majority");
-    const others = [2, 3].map((n) => lan.service(n));
-    for (const { child } of others) child.kill("SIGSTOP");
-    const forced = lan.start(1, "three.yaml", FORCE);
-    await lan.put(1, "alone");
-    expect(forced.output()).toMatch(/writes that reached m\d, m\d and are missing on m1 are lost/);
-    for (const { child } of others) child.kill("SIGCONT");
-    for (const other of others) expect(await lan.refusal(other)).toContain("m1 went on without");
-    await lan.close();
-    const refusal = await lan.refusal(lan.start(2, "three.yaml"));
-    writeFileSync(at.path("h2/m2", /touch .*(overruled-\w+)/.exec(refusal)?.[1] ?? ""), "");
-    const sides = [1, 2].map((n) => lan.start(n, "three.yaml"));
-    for (const { output } of sides) await until("it reports the split", () => output().includes("the cluster may be split"));
-    lan.start(3, "three.yaml");
-    await lan.put(2, "goes on");
-    expect(await lan.keys(3), LOST).toEqual(["goes on", "kept", "majority"]);
-  });
+  if (IS_LONG_RUN)
+    test("stops running masters that had lost their quorum, also for later starts, until an operator overrules that on one", async () => {
+      await startThree();
+      await lan.kill(1);
+      await lan.put(2, "majority");
+      const others = [2, 3].map((n) => lan.service(n));
+      for (const { child } of others) child.kill("SIGSTOP");
+      const forced = lan.start(1, "three.yaml", FORCE);
+      await lan.put(1, "alone");
+      expect(forced.output()).toMatch(/writes that reached m\d, m\d and are missing on m1 are lost/);
+      for (const { child } of others) child.kill("SIGCONT");
+      for (const other of others) expect(await lan.refusal(other)).toContain("m1 went on without");
+      await lan.close();
+      const refusal = await lan.refusal(lan.start(2, "three.yaml"));
+      writeFileSync(at.path("h2/m2", /touch .*(overruled-\w+)/.exec(refusal)?.[1] ?? ""), "");
+      const sides = [1, 2].map((n) => lan.start(n, "three.yaml"));
+      for (const { output } of sides) await until("it reports the split", () => output().includes("the cluster may be split"));
+      lan.start(3, "three.yaml");
+      await lan.put(2, "goes on");
+      expect(await lan.keys(3), LOST).toEqual(["goes on", "kept", "majority"]);
+    });
 
-  test("is not refused if all answer and none can be elected", async () => {
-    await startThree();
-    await lan.close();
-    for (const wal of ["h2/m2/wal", "h3/m3/wal"])
-      for (const name of readdirSync(at.path(wal)).filter((one) => one.endsWith(".wal"))) truncateSync(at.path(wal, name), 10);
-    const all = [1, 2, 3].map((n) => lan.start(n, "three.yaml"));
-    await until("none can be elected", () => all[0]?.output().includes("all members answer, but"));
-    await lan.stop(1);
-    lan.start(1, "three.yaml", FORCE);
-    expect(await lan.keys(1), LOST).toEqual(["kept"]);
-    for (const other of all.slice(1)) expect(await lan.refusal(other)).toContain("m1 went on without");
-  });
+  if (IS_LONG_RUN)
+    test("is not refused if all answer and none can be elected", async () => {
+      await startThree();
+      await lan.close();
+      for (const wal of ["h2/m2/wal", "h3/m3/wal"])
+        for (const name of readdirSync(at.path(wal)).filter((one) => one.endsWith(".wal"))) truncateSync(at.path(wal, name), 10);
+      const all = [1, 2, 3].map((n) => lan.start(n, "three.yaml"));
+      await until("none can be elected", () => all[0]?.output().includes("all members answer, but"));
+      await lan.stop(1);
+      lan.start(1, "three.yaml", FORCE);
+      expect(await lan.keys(1), LOST).toEqual(["kept"]);
+      for (const other of all.slice(1)) expect(await lan.refusal(other)).toContain("m1 went on without");
+    });
 });

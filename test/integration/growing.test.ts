@@ -1,3 +1,4 @@
+// Tier long: it chains moves to and from etcd, which etcd-move.test.ts and kube-apiserver.test.ts test in parts.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { delimiter, resolve } from "node:path";

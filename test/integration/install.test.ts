@@ -250,7 +250,7 @@ describe("the packed package", () => {
     const cases = [
       ...OUTPUTS.map((words, i) => ({ command: fixed[i], exit: 0, words })),
       ...(isFoundElsewhere ? [] : FINDINGS.map((words, i) => ({ command: commands[2 * i], exit: 1, words }))),
-      // client-bugs.test.ts has the model client under faults.
+      // In the long run, client-bugs.test.ts has the model client under faults.
       { command: all.find((command) => command.includes("counter.mjs")), exit: 0, words: /counted to 3/ },
     ];
     test.for(cases)("command %# exits with $exit", async ({ command, exit, words }, { skip }) => {
@@ -272,7 +272,7 @@ describe("the packed package", () => {
     expect(withOutput.map(slashed).sort()).toEqual(Object.keys(REFERENCE_PAGES).sort());
   });
 
-  const sample = ["store/guarantees.md", "security/limits.md", "operations/recovery.md"];
+  const sample = ["store/guarantees.md", "security/limits.md"];
   test.for(sampleUnlessLong(Object.keys(REFERENCE_PAGES), sample))("the commands of %s print what it shows", async (page, { skip }) => {
     if (!isThere) skip("no registry can be reached");
     const missing = page === "testing/findings.md" && missingProgram("etcdctl");

@@ -1,4 +1,5 @@
 // A restore, import or replay that is killed leaves a directory that is whole, or that every start refuses.
+
 import { appendFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -11,6 +12,7 @@ import { Workshop } from "../kit/command-line.ts";
 import { connect } from "../kit/etcd.ts";
 import { clusterFlag, launchEtcd } from "../kit/etcd-member.ts";
 import { KILLER } from "../kit/killer.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { nodeOptionsWith } from "../kit/node-options.ts";
@@ -62,17 +64,18 @@ async function expectWhole(dataDir: string): Promise<void> {
 }
 
 describe("a restore that is killed", () => {
-  test("at any step is refused in all its directories, and can be repeated", async () => {
-    let step = 1;
-    for (; await isKilled(step, restoreTo("each", "3")); step++) {
-      for (const directory of ["", "m1", "m2", "m3"])
-        expect(() => throwIfRestoreUnfinished(at.path("each", directory)), `step ${step}`).toThrow(/did not finish/);
-      await at.done(...restoreTo("each", "3"));
-      await expectWhole("each");
-      rmSync(at.path("each"), { recursive: true });
-    }
-    expect(step).toBeGreaterThan(15);
-  });
+  if (IS_LONG_RUN)
+    test("at any step is refused in all its directories, and can be repeated", async () => {
+      let step = 1;
+      for (; await isKilled(step, restoreTo("each", "3")); step++) {
+        for (const directory of ["", "m1", "m2", "m3"])
+          expect(() => throwIfRestoreUnfinished(at.path("each", directory)), `step ${step}`).toThrow(/did not finish/);
+        await at.done(...restoreTo("each", "3"));
+        await expectWhole("each");
+        rmSync(at.path("each"), { recursive: true });
+      }
+      expect(step).toBeGreaterThan(15);
+    });
 
   test("while it discards an earlier attempt can be repeated too", async () => {
     await isKilled(BEFORE_UNMARKING, restoreTo("twice"));

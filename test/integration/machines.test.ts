@@ -1,4 +1,5 @@
 // Follows the lifecycle of one `init`/`join` cluster, in network namespaces and without pods. Each test depends on the previous one.
+
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,6 +9,7 @@ import { VERSION } from "../../src/cluster/settings/version.ts";
 import { has } from "../kit/etcd.ts";
 import { Fleet, joinLines } from "../kit/fleet.ts";
 import { KILLER } from "../kit/killer.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
 import { missingForMachines } from "../kit/machines.ts";
 import { missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
@@ -226,77 +228,80 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     expect(await keysOn("d"), LOST).toEqual(["k/1", "k/2", "k/3"]);
   });
 
-  test("a second recovery goes above the first one's revisions, and still stops an old master that knows neither", async () => {
-    const revision = async () => Number(/"revision": ?"?(\d+)/.exec(await fleet.trimast("d", "kv", "put", "r", "1", "-o", "json"))?.[1]);
-    const before = await revision();
-    await fleet.stop("d");
-    expect(await fleet.refusal("d", "recover", "--bump-revision", "0")).toContain("TE0002");
-    const recover = ["recover", "--from", "last.db", "--yes", "--bump-revision", "5000"];
-    writeFileSync(join(fleet.directory, "killer.mjs"), KILLER);
-    const recoverUntilKilled = async (call: string) => {
-      const { text } = await fleet.exec("d", [
-        "env",
-        "NODE_OPTIONS=--import=./killer.mjs",
-        `KILL_AT=${call}`,
-        ...fleet.command(...recover),
-      ]);
-      expect(readMachineFile(fleet.dataDir("d"))?.phase.kind).toBe("recovering");
-      return text;
-    };
-    // The first run dies before it has backed up the master's own data, so the second must do that. The second dies while it moves that
-    // data aside, so the third must not read it.
-    const backsUpOwnData = /saved a snapshot of d's data|data of d cannot be saved/;
-    expect(await recoverUntilKilled("rmSync .*/recovering/LOCK")).not.toMatch(backsUpOwnData);
-    expect(await recoverUntilKilled("renameSync .*/before-rejoin-.*/wal")).toContain("saved a snapshot of d's data");
-    const text = await fleet.trimast("d", ...recover);
-    expect(text).not.toMatch(backsUpOwnData);
-    expect(text).toMatch(/may have seen higher revisions elsewhere[\s\S]*cannot be stopped/);
-    fleet.powerOn("d");
-    expect(await until("d takes a write", revision), violation("a revision is used twice")).toBeGreaterThan(before + 5000);
-    fleet.powerOn(old);
-    await until("the old master stays down", () => fleet.staysDown(old));
-    expect(fleet.log(old)).toContain(`TE0120 the cluster was recovered without ${old}, and now runs on d`);
-    await until("only d has the front", async () => (await hasFront("d")) && !(await hasFront(old)));
-  });
+  if (IS_LONG_RUN)
+    test("a second recovery goes above the first one's revisions, and still stops an old master that knows neither", async () => {
+      const revision = async () => Number(/"revision": ?"?(\d+)/.exec(await fleet.trimast("d", "kv", "put", "r", "1", "-o", "json"))?.[1]);
+      const before = await revision();
+      await fleet.stop("d");
+      expect(await fleet.refusal("d", "recover", "--bump-revision", "0")).toContain("TE0002");
+      const recover = ["recover", "--from", "last.db", "--yes", "--bump-revision", "5000"];
+      writeFileSync(join(fleet.directory, "killer.mjs"), KILLER);
+      const recoverUntilKilled = async (call: string) => {
+        const { text } = await fleet.exec("d", [
+          "env",
+          "NODE_OPTIONS=--import=./killer.mjs",
+          `KILL_AT=${call}`,
+          ...fleet.command(...recover),
+        ]);
+        expect(readMachineFile(fleet.dataDir("d"))?.phase.kind).toBe("recovering");
+        return text;
+      };
+      // The first run dies before it has backed up the master's own data, so the second must do that. The second dies while it moves that
+      // data aside, so the third must not read it.
+      const backsUpOwnData = /saved a snapshot of d's data|data of d cannot be saved/;
+      expect(await recoverUntilKilled("rmSync .*/recovering/LOCK")).not.toMatch(backsUpOwnData);
+      expect(await recoverUntilKilled("renameSync .*/before-rejoin-.*/wal")).toContain("saved a snapshot of d's data");
+      const text = await fleet.trimast("d", ...recover);
+      expect(text).not.toMatch(backsUpOwnData);
+      expect(text).toMatch(/may have seen higher revisions elsewhere[\s\S]*cannot be stopped/);
+      fleet.powerOn("d");
+      expect(await until("d takes a write", revision), violation("a revision is used twice")).toBeGreaterThan(before + 5000);
+      fleet.powerOn(old);
+      await until("the old master stays down", () => fleet.staysDown(old));
+      expect(fleet.log(old)).toContain(`TE0120 the cluster was recovered without ${old}, and now runs on d`);
+      await until("only d has the front", async () => (await hasFront("d")) && !(await hasFront(old)));
+    });
 
-  test("a drill stops nothing, also after an outage, and leaves the front alone until the old master is removed", async () => {
-    const status = async (on: string) => (await fleet.exec(on, fleet.command("status"))).text;
-    const route = (verb: string) => fleet.run("a", ["ip", "route", verb, "unreachable", "10.78.0.4"]);
-    await fleet.trimast("d", "snapshot", "save", "drill.db");
-    await route("add");
-    expect(await fleet.trimast("a", "recover", "--from", "drill.db", "--yes", ...fleet.setupFlags("a"))).toContain(
-      `d (10.78.0.4), ${old} (`,
-    );
-    await route("del");
-    fleet.powerOn("a");
-    await until("the drill reports d", async () => (await status("a")).includes("trimast remove 10.78.0.4"));
-    await fleet.stop("d", "SIGKILL");
-    fleet.powerOn("d");
-    await until("d reports the drill", async () => (await status("d")).includes("a second cluster, recovered from this one, runs at a"));
-    await put("d", "k/5");
-    await until("d has the front", () => hasFront("d"));
-    expect(fleet.log("a", Number.POSITIVE_INFINITY).split("the cluster may be split").at(-1)).not.toContain("front address added");
-    expect(await hasFront("a")).toBe(false);
-    await fleet.stop("d");
-    expect(await fleet.trimast("a", "remove", "d")).toContain("no longer be notified");
-    await until("a has the front", () => hasFront("a"));
-  });
+  if (IS_LONG_RUN)
+    test("a drill stops nothing, also after an outage, and leaves the front alone until the old master is removed", async () => {
+      const status = async (on: string) => (await fleet.exec(on, fleet.command("status"))).text;
+      const route = (verb: string) => fleet.run("a", ["ip", "route", verb, "unreachable", "10.78.0.4"]);
+      await fleet.trimast("d", "snapshot", "save", "drill.db");
+      await route("add");
+      expect(await fleet.trimast("a", "recover", "--from", "drill.db", "--yes", ...fleet.setupFlags("a"))).toContain(
+        `d (10.78.0.4), ${old} (`,
+      );
+      await route("del");
+      fleet.powerOn("a");
+      await until("the drill reports d", async () => (await status("a")).includes("trimast remove 10.78.0.4"));
+      await fleet.stop("d", "SIGKILL");
+      fleet.powerOn("d");
+      await until("d reports the drill", async () => (await status("d")).includes("a second cluster, recovered from this one, runs at a"));
+      await put("d", "k/5");
+      await until("d has the front", () => hasFront("d"));
+      expect(fleet.log("a", Number.POSITIVE_INFINITY).split("the cluster may be split").at(-1)).not.toContain("front address added");
+      expect(await hasFront("a")).toBe(false);
+      await fleet.stop("d");
+      expect(await fleet.trimast("a", "remove", "d")).toContain("no longer be notified");
+      await until("a has the front", () => hasFront("a"));
+    });
 
-  test("at another site, a copied backup has its true time, and the cluster gets another front or none", async () => {
-    fleet.lan.add("e", "10.79.0.1");
-    fleet.addresses.set("e", "10.79.0.1");
-    const recover = ["recover", "--from", "drill.db", ...fleet.setupFlags("e")];
-    expect(await fleet.refusal("e", ...recover)).toMatch(/TE0130[\s\S]*--front IP/);
-    const file = join(fleet.directory, "drill.db.cluster");
-    const { savedAt, ...older } = JSON.parse(readFileSync(file, "utf8")) as { savedAt: string };
-    utimesSync(join(fleet.directory, "drill.db"), 0, 0);
-    expect(await fleet.refusal("e", ...recover, "--no-front")).toContain(`saved at ${savedAt}`);
-    writeFileSync(file, JSON.stringify(older));
-    expect(await fleet.trimast("e", ...recover, "--front", "10.79.0.100", "--yes")).toContain("saved at an unknown time");
-    fleet.powerOn("e");
-    await until("e has the new front", async () => (await fleet.run("e", ["ip", "address"])).includes("10.79.0.100/"));
-    expect(await until("e serves the API", () => fleet.trimast("e", "kubeconfig", "--for", "alice", "--role", "view"))).toContain(
-      "https://10.79.0.100:6443",
-    );
-  });
+  if (IS_LONG_RUN)
+    test("at another site, a copied backup has its true time, and the cluster gets another front or none", async () => {
+      fleet.lan.add("e", "10.79.0.1");
+      fleet.addresses.set("e", "10.79.0.1");
+      const recover = ["recover", "--from", "drill.db", ...fleet.setupFlags("e")];
+      expect(await fleet.refusal("e", ...recover)).toMatch(/TE0130[\s\S]*--front IP/);
+      const file = join(fleet.directory, "drill.db.cluster");
+      const { savedAt, ...older } = JSON.parse(readFileSync(file, "utf8")) as { savedAt: string };
+      utimesSync(join(fleet.directory, "drill.db"), 0, 0);
+      expect(await fleet.refusal("e", ...recover, "--no-front")).toContain(`saved at ${savedAt}`);
+      writeFileSync(file, JSON.stringify(older));
+      expect(await fleet.trimast("e", ...recover, "--front", "10.79.0.100", "--yes")).toContain("saved at an unknown time");
+      fleet.powerOn("e");
+      await until("e has the new front", async () => (await fleet.run("e", ["ip", "address"])).includes("10.79.0.100/"));
+      expect(await until("e serves the API", () => fleet.trimast("e", "kubeconfig", "--for", "alice", "--role", "view"))).toContain(
+        "https://10.79.0.100:6443",
+      );
+    });
 });

@@ -10,7 +10,7 @@ import { CONNECTIONS_BYTES_MAX } from "../../src/lib/wire/socket/index.ts";
 import { binaryMessage, pingFrame, textMessage } from "../../src/lib/wire/websocket/index.ts";
 import { connect as connectStore } from "../../src/library/entries/kv.ts";
 import { TestApi } from "../kit/api.ts";
-import { longCases } from "../kit/long.ts";
+import { longCases, sampleUnlessLong } from "../kit/long.ts";
 import { lacks } from "../kit/needs.ts";
 
 const MB = 1_000_000;
@@ -130,6 +130,12 @@ const FLOODS: readonly Flood[] = [
   },
 ];
 
+const SAMPLE = ["finished requests with large bodies", "watches with large heads", "open gRPC streams", "pings whose pongs are not read"];
+const PLAYED = sampleUnlessLong(
+  FLOODS.map(({ name }) => name),
+  SAMPLE,
+);
+
 describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))("a master under a memory cap", () => {
   let api: TestApi;
   // Each test needs a new master, because the allocator retains memory from an earlier flood.
@@ -150,27 +156,30 @@ describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))
     return () => (port === "store" ? connect(at) : tls.connect({ ...at, secureContext, ALPNProtocols: [port] }));
   }
 
-  test.for(FLOODS)("lives and serves others through $name", async (flood, { onTestFinished }) => {
-    const [dial, parts] = [dialer(flood), flood.sends()];
-    const sockets: Socket[] = [];
-    onTestFinished(() => {
-      for (const socket of sockets) socket.destroy();
-    });
-    const isRefused = () => flood.outcome === "refused" && sockets.some(({ destroyed }) => destroyed);
-    while (sockets.length < flood.connections && !isRefused()) {
-      const socket = dial().on("error", () => {});
-      sockets.push(socket);
-      const answered = Promise.race([once(socket, "data"), once(socket, "close")]).catch(() => {});
-      void answered.then(() => flood.readsNothing && socket.pause());
-      for (const part of parts) await new Promise((done) => socket.write(part, done));
-      await answered;
+  test.for(FLOODS.filter(({ name }) => PLAYED.includes(name)))(
+    "lives and serves others through $name",
+    async (flood, { onTestFinished }) => {
+      const [dial, parts] = [dialer(flood), flood.sends()];
+      const sockets: Socket[] = [];
+      onTestFinished(() => {
+        for (const socket of sockets) socket.destroy();
+      });
+      const isRefused = () => flood.outcome === "refused" && sockets.some(({ destroyed }) => destroyed);
+      while (sockets.length < flood.connections && !isRefused()) {
+        const socket = dial().on("error", () => {});
+        sockets.push(socket);
+        const answered = Promise.race([once(socket, "data"), once(socket, "close")]).catch(() => {});
+        void answered.then(() => flood.readsNothing && socket.pause());
+        for (const part of parts) await new Promise((done) => socket.write(part, done));
+        await answered;
+        expect(peakBytes()).toBeLessThan(CAP_BYTES);
+      }
+      expect(isRefused()).toBe(flood.outcome === "refused");
+      expect((await api.request("POST", CONFIG_MAPS, { metadata: { name: "ordinary" } })).code).toBe(201);
+      expect(await (await fetch(`${api.stores[0]}/health`)).json()).toMatchObject({ health: "true" });
       expect(peakBytes()).toBeLessThan(CAP_BYTES);
-    }
-    expect(isRefused()).toBe(flood.outcome === "refused");
-    expect((await api.request("POST", CONFIG_MAPS, { metadata: { name: "ordinary" } })).code).toBe(201);
-    expect(await (await fetch(`${api.stores[0]}/health`)).json()).toMatchObject({ health: "true" });
-    expect(peakBytes()).toBeLessThan(CAP_BYTES);
-  });
+    },
+  );
 
   test.for([
     { valueBytes: MB, puts: 20, watchIds: 1 },

@@ -3,6 +3,7 @@ import { get } from "node:https";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { TestApi } from "../kit/api.ts";
 import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
 import { until } from "../kit/until.ts";
 
 let at: Workshop;
@@ -170,32 +171,33 @@ describe("a restored cluster", () => {
 });
 
 describe("nodes that were added", () => {
-  test("come back after down and up, start --all, a move and a restart; --nodes names all that start", async () => {
-    at.write("stages.yaml", STAGE);
-    at.write("scheduler.yaml", "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n");
-    await start(...ONE, "--nodes", "0", "--scheduler-config", at.path("scheduler.yaml"), "--data-dir", "d");
-    rmSync(at.path("scheduler.yaml"));
-    await at.done("node", "add", "--hollow", "1", "--data-dir", "d");
-    await at.done("node", "add", "--hollow", "2", "--stages", at.path("stages.yaml"), "--data-dir", "d");
-    const all = ["node-1", "node-2", "node-3"];
-    await nodesJoin("d", all);
-    await at.done("down", "--data-dir", "d");
-    await start("--data-dir", "d");
-    await nodesJoin("d", all);
-    expect(at.read("d/run/nodes-2.json")).toContain("forever");
-    began = Date.now();
-    await at.done("restart", "--data-dir", "d");
-    await nodesJoin("d", all);
-    await at.done("down", "--data-dir", "d");
-    renameSync(at.path("d"), at.path("moved"));
-    began = Date.now();
-    expect(await at.done("start", "--all", "--data-dir", "moved")).toContain("node-2 to node-3 joined");
-    await nodesJoin("moved", all);
-    await at.done("down", "--data-dir", "moved");
-    const { code, stderr } = await at.run(["up", "--detach", "--nodes", "1", "--data-dir", "moved"]);
-    expect([code, stderr]).toEqual([0, expect.stringContaining("node-2 to node-3 do not come back")]);
-    expect(at.clusterFile("moved").nodes?.map((n) => [n.first, n.count])).toEqual([[1, 1]]);
-  });
+  if (IS_LONG_RUN)
+    test("come back after down and up, start --all, a move and a restart; --nodes names all that start", async () => {
+      at.write("stages.yaml", STAGE);
+      at.write("scheduler.yaml", "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n");
+      await start(...ONE, "--nodes", "0", "--scheduler-config", at.path("scheduler.yaml"), "--data-dir", "d");
+      rmSync(at.path("scheduler.yaml"));
+      await at.done("node", "add", "--hollow", "1", "--data-dir", "d");
+      await at.done("node", "add", "--hollow", "2", "--stages", at.path("stages.yaml"), "--data-dir", "d");
+      const all = ["node-1", "node-2", "node-3"];
+      await nodesJoin("d", all);
+      await at.done("down", "--data-dir", "d");
+      await start("--data-dir", "d");
+      await nodesJoin("d", all);
+      expect(at.read("d/run/nodes-2.json")).toContain("forever");
+      began = Date.now();
+      await at.done("restart", "--data-dir", "d");
+      await nodesJoin("d", all);
+      await at.done("down", "--data-dir", "d");
+      renameSync(at.path("d"), at.path("moved"));
+      began = Date.now();
+      expect(await at.done("start", "--all", "--data-dir", "moved")).toContain("node-2 to node-3 joined");
+      await nodesJoin("moved", all);
+      await at.done("down", "--data-dir", "moved");
+      const { code, stderr } = await at.run(["up", "--detach", "--nodes", "1", "--data-dir", "moved"]);
+      expect([code, stderr]).toEqual([0, expect.stringContaining("node-2 to node-3 do not come back")]);
+      expect(at.clusterFile("moved").nodes?.map((n) => [n.first, n.count])).toEqual([[1, 1]]);
+    });
 
   test("a file of stages that cannot be read adds nothing", async () => {
     await start(...ONE, "--nodes", "0", "--data-dir", "d");

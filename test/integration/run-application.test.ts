@@ -6,6 +6,7 @@ import { freePorts } from "../../src/cluster/processes/index.ts";
 import { getProcessRef, isAlive } from "../../src/lib/host/process/index.ts";
 import { PROGRAM } from "../kit/api.ts";
 import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN, longCases } from "../kit/long.ts";
 import { missingLinux, missingRoot } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 
@@ -72,23 +73,26 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
     expect([report.outcome, report.notJudged], stderr).toEqual(["interrupted", []]);
   });
 
-  test.for([
-    [["--test-suite"], 7],
-    [[], 3],
-    [["--allow", "error-exit"], 0],
-  ] as const)("restarts a command that exits with an error, unless it is a suite: %j", async ([flags, expected]) => {
-    const server = `[ -e "$STATE/once" ] || { touch "$STATE/once"; exit 7; }; exec "$@"`;
-    const { code, stderr } = await run(["--faults", "slow@used", "--until-covered", ...flags], ["sh", "-c", server, "sh", ...SERVER]);
-    expect(code, stderr).toBe(expected);
-    expect(stderr).toContain("the run plays at most 3 faults");
-  });
+  test.for([[["--test-suite"], 7], [[], 3], ...longCases([[["--allow", "error-exit"], 0]] as const)] as const)(
+    "restarts a command that exits with an error, unless it is a suite: %j",
+    async ([flags, expected]) => {
+      const server = `[ -e "$STATE/once" ] || { touch "$STATE/once"; exit 7; }; exec "$@"`;
+      const { code, stderr } = await run(["--faults", "slow@used", "--until-covered", ...flags], ["sh", "-c", server, "sh", ...SERVER]);
+      expect(code, stderr).toBe(expected);
+      expect(stderr).toContain("the run plays at most 3 faults");
+    },
+  );
 
-  test("lets a suite run to its end after the last fault, and fails with it", async () => {
-    const suite = `until [ -e "$STATE/checked" ]; do "${process.execPath}" "${PROGRAM}" kv put a 1; done; sleep 3; exit 5`;
-    const check = '[ -z "$TRIMAST_FAULT" ] || { [ -e "$STATE/once" ] && touch "$STATE/checked"; touch "$STATE/once"; }';
-    const { code, stderr } = await run(["--faults", "slow@used", "--until-covered", "--test-suite", "--check", check], ["sh", "-c", suite]);
-    expect(code, stderr).toBe(5);
-  });
+  if (IS_LONG_RUN)
+    test("lets a suite run to its end after the last fault, and fails with it", async () => {
+      const suite = `until [ -e "$STATE/checked" ]; do "${process.execPath}" "${PROGRAM}" kv put a 1; done; sleep 3; exit 5`;
+      const check = '[ -z "$TRIMAST_FAULT" ] || { [ -e "$STATE/once" ] && touch "$STATE/checked"; touch "$STATE/once"; }';
+      const { code, stderr } = await run(
+        ["--faults", "slow@used", "--until-covered", "--test-suite", "--check", check],
+        ["sh", "-c", suite],
+      );
+      expect(code, stderr).toBe(5);
+    });
 
   test("ends with the code of a replica that fails beside one that runs on", async () => {
     const { code, stderr } = await run(["--replicas", "2"], ["sh", "-c", "[ $TRIMAST_REPLICA = 1 ] || exit 7; sleep 600"]);

@@ -4,6 +4,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { PROGRAM } from "../kit/api.ts";
 import { clientProgram, NEWEST_CLIENT } from "../kit/clients.ts";
 import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
 import { missingLinux, missingUnless } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 
@@ -57,20 +58,22 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     ]);
   });
 
-  test("keeps its first fault for a client that is slow to start", async () => {
-    const script = `sleep 5; "${process.execPath}" "${WATCHER}" --fixed`;
-    const { code, stderr } = await runScript(["--roles", "store"], script);
-    expect([code, stderr]).toEqual([0, expect.stringMatching(/ 1 kill-leader +m\d( +\S+ m?s){2} +ok +ok /)]);
-  });
+  if (IS_LONG_RUN)
+    test("keeps its first fault for a client that is slow to start", async () => {
+      const script = `sleep 5; "${process.execPath}" "${WATCHER}" --fixed`;
+      const { code, stderr } = await runScript(["--roles", "store"], script);
+      expect([code, stderr]).toEqual([0, expect.stringMatching(/ 1 kill-leader +m\d( +\S+ m?s){2} +ok +ok /)]);
+    });
 
-  test("restarted masters serve the shared address while the last original one is paused", async () => {
-    const script = `${HOLD_RUN}
+  if (IS_LONG_RUN)
+    test("restarted masters serve the shared address while the last original one is paused", async () => {
+      const script = `${HOLD_RUN}
       for master in m2 m3; do trimast kill $master; trimast start $master; done
       trimast pause m1
       for attempt in 1 2 3 4 5 6; do kubectl get --raw /version && exit; done`;
-    const { code, stdout, stderr } = await runScript(["--roles", "store,apiserver", "--no-require-verdict"], script);
-    expect([code, stdout], stderr).toEqual([0, expect.stringContaining("gitVersion")]);
-  });
+      const { code, stdout, stderr } = await runScript(["--roles", "store,apiserver", "--no-require-verdict"], script);
+      expect([code, stdout], stderr).toEqual([0, expect.stringContaining("gitVersion")]);
+    });
 
   test("exits with 3 if nothing was judged, unless the verdict is waived", async () => {
     const flags = ["--roles", "store", "--faults", "compaction"];
@@ -105,15 +108,16 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     expect(stderr).toMatch(/1 acknowledged write lost\n +\| the write of key "precious" at revision \d+ is not in the history of m1/);
   });
 
-  test("starts a master again that died during its start", async () => {
-    const holdsPort = `const { port } = new URL(require("./cluster.json").spec.masters[1].clientUrls[0]);
+  if (IS_LONG_RUN)
+    test("starts a master again that died during its start", async () => {
+      const holdsPort = `const { port } = new URL(require("./cluster.json").spec.masters[1].clientUrls[0]);
       net.createServer().listen(port, "127.0.0.1", () => process.kill(Number(process.argv[1]), "SIGCONT"));
       setInterval(() => fs.readFileSync("logs/m2.log", "utf8").includes("cannot start") && process.exit(), 100)`;
-    const script = `${HOLD_RUN}
+      const script = `${HOLD_RUN}
       trimast kill m2; "${process.execPath}" -e '${holdsPort}' $PPID`;
-    const { code, stderr } = await runScript(["--roles", "store", "--no-require-verdict"], script);
-    expect([code, stderr]).toEqual([0, expect.not.stringMatching(/did not recover|unknown|be checked/)]);
-  });
+      const { code, stderr } = await runScript(["--roles", "store", "--no-require-verdict"], script);
+      expect([code, stderr]).toEqual([0, expect.not.stringMatching(/did not recover|unknown|be checked/)]);
+    });
 
   test("a signal ends the wait for a master that does not recover", async () => {
     const script = `${HOLD_RUN}

@@ -1,4 +1,5 @@
 // What pods of our own nodes reach, and what reaches them, as docs/nodes/networking.md says it.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
@@ -6,6 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type Node, RESOURCES } from "../../src/kube/api/index.ts";
 import { GATEWAY_GROUP, GATEWAYS, httpGateway, httpRoute, installGatewayApi } from "../kit/gateway-api.ts";
+import { longCases } from "../kit/long.ts";
 import { lacks } from "../kit/needs.ts";
 import {
   IDLE,
@@ -345,7 +347,7 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
 });
 
 const SECONDS = [
-  { where: "in one network", second: "10.79.0.3", isBehindRouter: false },
+  ...longCases([{ where: "in one network", second: "10.79.0.3", isBehindRouter: false }]),
   { where: "with a router between them", second: "10.80.0.3", isBehindRouter: true },
 ];
 describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, isBehindRouter }) => {

@@ -1,3 +1,4 @@
+// Tier long: it is a short form of `npm run soak`.
 import { expect, test } from "vitest";
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
