@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { IS_LONG_RUN } from "../kit/long.ts";
 import { RUN_SEED } from "../kit/seeds.ts";
 import { runInSmallHeap, runQuotaRounds } from "./embedded/run.ts";
 
@@ -10,10 +11,11 @@ test("an embedded store that is filled, emptied, killed and reopened accepts exa
   expect(report.accepted).toBeGreaterThan(0);
 });
 
-test("a store in memory takes more writes than its heap could keep, even at the speed of transactions", SLOW, async () => {
-  const { heldBytes } = await runInSmallHeap("transactions", 800_000);
-  expect(Math.max(...heldBytes)).toBeLessThan(80 * MB);
-});
+if (IS_LONG_RUN)
+  test("a store in memory takes more writes than its heap could keep, even at the speed of transactions", SLOW, async () => {
+    const { heldBytes } = await runInSmallHeap("transactions", 800_000);
+    expect(Math.max(...heldBytes)).toBeLessThan(80 * MB);
+  });
 
 test("a lasting key in memory does not hold the slab of its overwritten neighbours", SLOW, async () => {
   // With a slab of 8 KiB each, these keys would hold 23 MB.

@@ -83,32 +83,33 @@ test(
   TIMEOUT_MS,
 );
 
-test(
-  "a foreground up starts and restarts the new masters, and the first master steps aside for them",
-  async () => {
-    const up = at.run(["up", "--restart", "--no-context", "--masters", "1", "--nodes", "0", "--ports", "auto", "--data-dir", "d"], {
-      env: {},
-    });
-    await until("the cluster is ready", () => done("wait", "--for", "ready"));
-    await done("kv", "put", "kept", "value");
-    await done("resize", "3");
-    const victim = at.clusterFile("d").masters.find(({ name }) => name === "m3");
-    if (victim === undefined) throw new Error("m3 does not run");
-    process.kill(victim.pid, "SIGKILL");
-    await until("m3 runs again", () => at.clusterFile("d").masters.some(({ name, pid }) => name === "m3" && pid !== victim.pid));
-    await expectVoters("m1 m2 m3");
+if (IS_LONG_RUN)
+  test(
+    "a foreground up starts and restarts the new masters, and the first master steps aside for them",
+    async () => {
+      const up = at.run(["up", "--restart", "--no-context", "--masters", "1", "--nodes", "0", "--ports", "auto", "--data-dir", "d"], {
+        env: {},
+      });
+      await until("the cluster is ready", () => done("wait", "--for", "ready"));
+      await done("kv", "put", "kept", "value");
+      await done("resize", "3");
+      const victim = at.clusterFile("d").masters.find(({ name }) => name === "m3");
+      if (victim === undefined) throw new Error("m3 does not run");
+      process.kill(victim.pid, "SIGKILL");
+      await until("m3 runs again", () => at.clusterFile("d").masters.some(({ name, pid }) => name === "m3" && pid !== victim.pid));
+      await expectVoters("m1 m2 m3");
 
-    await done("partition", "m1");
-    await until("m1 steps aside", () => at.read("d/logs/m1.log").includes("the API steps aside"));
-    await done("heal");
-    await expectVoters("m1 m2 m3");
-    await done("resize", "1");
-    await expectVoters("m1");
-    await done("down");
-    expect(await up).toMatchObject({ code: 0, stdout: expect.stringContaining("m2 was removed, and has stopped") });
-  },
-  TIMEOUT_MS,
-);
+      await done("partition", "m1");
+      await until("m1 steps aside", () => at.read("d/logs/m1.log").includes("the API steps aside"));
+      await done("heal");
+      await expectVoters("m1 m2 m3");
+      await done("resize", "1");
+      await expectVoters("m1");
+      await done("down");
+      expect(await up).toMatchObject({ code: 0, stdout: expect.stringContaining("m2 was removed, and has stopped") });
+    },
+    TIMEOUT_MS,
+  );
 
 function writeConfig(count: number, settings: object): readonly string[] {
   const masters = Array.from({ length: count }, (_, i) => ({

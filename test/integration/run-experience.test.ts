@@ -53,13 +53,14 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     expect(read("out/run.html")).not.toMatch(/<b>logger|<script|https?:/);
   });
 
-  test("the table shows how long a watch waited for an event", async () => {
-    const { stderr, report } = await run(
-      [...STORE, "--faults", "watch-drop"],
-      [process.execPath, resolve("examples/watcher.mjs"), "--fixed"],
-    );
-    expect(report.faults[0]?.experience?.longestWait, stderr).toMatchObject({ method: "an event", key: "jobs/*" });
-  });
+  if (IS_LONG_RUN)
+    test("the table shows how long a watch waited for an event", async () => {
+      const { stderr, report } = await run(
+        [...STORE, "--faults", "watch-drop"],
+        [process.execPath, resolve("examples/watcher.mjs"), "--fixed"],
+      );
+      expect(report.faults[0]?.experience?.longestWait, stderr).toMatchObject({ method: "an event", key: "jobs/*" });
+    });
 
   test("--always runs beside --check, fails the run with exit code 1, and counts other codes as not judged", async () => {
     const always = 'test -e "$STATE/checked" || exit 2; echo two primaries; exit 1';

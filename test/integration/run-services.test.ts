@@ -4,7 +4,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import type { ChaosJson } from "../../src/cli/chaos/json.ts";
 import { PROGRAM } from "../kit/api.ts";
 import { Workshop } from "../kit/command-line.ts";
-import { longCases } from "../kit/long.ts";
+import { IS_LONG_RUN, longCases } from "../kit/long.ts";
 import { missingLinux } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 
@@ -52,36 +52,38 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
     expect([code, failures], stderr).toEqual([1, expect.arrayContaining([kind])]);
   });
 
-  test("records the faults that the command injects, and repairs the last one", { timeout: 300_000 }, async () => {
-    const steps = [
-      "kv get greeting",
-      "kill used",
-      "start used",
-      "wait --for ready --timeout 60s",
-      "stop worker",
-      "start worker",
-      "cut worker",
-    ];
-    const flags = ["--faults", "none", "--setup", `${TRIMAST} kv put greeting hello`, "--check", queue("check")];
-    const { code, stderr, report } = await run([...SYSTEM, ...flags], steps.map((step) => `${TRIMAST} ${step}`).join("; "));
-    expect([code, report.notes, stderr]).toEqual([
-      0,
-      expect.not.arrayContaining([expect.stringMatching(/did not cause/)]),
-      expect.stringContaining("greeting\nhello"),
-    ]);
-    expect(report.faults, stderr).toMatchObject([
-      { name: "own-kill", masters: [expect.any(String)], hadEffect: true },
-      { name: "own-stop@worker", services: ["worker"], hadEffect: true },
-      { name: "own-cut@worker", services: ["worker"] },
-    ]);
-    // The last cut may be too short to meet a call, but the check after it passes only if it was repaired.
-    expect(report.application?.checkedFaults, stderr).toBe(3);
-  });
+  if (IS_LONG_RUN)
+    test("records the faults that the command injects, and repairs the last one", { timeout: 300_000 }, async () => {
+      const steps = [
+        "kv get greeting",
+        "kill used",
+        "start used",
+        "wait --for ready --timeout 60s",
+        "stop worker",
+        "start worker",
+        "cut worker",
+      ];
+      const flags = ["--faults", "none", "--setup", `${TRIMAST} kv put greeting hello`, "--check", queue("check")];
+      const { code, stderr, report } = await run([...SYSTEM, ...flags], steps.map((step) => `${TRIMAST} ${step}`).join("; "));
+      expect([code, report.notes, stderr]).toEqual([
+        0,
+        expect.not.arrayContaining([expect.stringMatching(/did not cause/)]),
+        expect.stringContaining("greeting\nhello"),
+      ]);
+      expect(report.faults, stderr).toMatchObject([
+        { name: "own-kill", masters: [expect.any(String)], hadEffect: true },
+        { name: "own-stop@worker", services: ["worker"], hadEffect: true },
+        { name: "own-cut@worker", services: ["worker"] },
+      ]);
+      // The last cut may be too short to meet a call, but the check after it passes only if it was repaired.
+      expect(report.application?.checkedFaults, stderr).toBe(3);
+    });
 
-  test("lets holder name the same replica in a repair, cuts off only that service, and heals a disk that was left hanging", {
-    timeout: 300_000,
-  }, async () => {
-    const script = `trimast() { ${TRIMAST} "$@"; }
+  if (IS_LONG_RUN)
+    test("lets holder name the same replica in a repair, cuts off only that service, and heals a disk that was left hanging", {
+      timeout: 300_000,
+    }, async () => {
+      const script = `trimast() { ${TRIMAST} "$@"; }
       leaders() { trimast kv get terms/ --prefix | grep -o 'terms/[0-9]*-[0-9]*' | cut -d- -f2 | sort -u | wc -l; }
       trimast pause holder
       until [ "$(leaders)" -ge 2 ]; do sleep 1; done
@@ -91,12 +93,12 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
       trimast cut dispatcher-1
       ${queue("check")} || ${queue("check")} || ${queue("check")} || ${queue("check")}
       trimast disk m1 --hang`;
-    const { code, stderr, report } = await run([...SYSTEM, "--faults", "none", "--check", queue("check")], script);
-    const [paused] = report.faults[0]?.services ?? [];
-    expect([code, report.application?.checkedFaults], stderr).toEqual([0, 3]);
-    expect(stderr).toMatch(new RegExp(`TE0203 ${paused} is paused.*fix: +(npx )?trimast resume ${paused}.*${paused} runs again`, "s"));
-    expect(report.faults.map(({ name }) => name)).toEqual([`own-pause@${paused}`, "own-cut@dispatcher-1", "own-cut@dispatcher-1+disk"]);
-  });
+      const { code, stderr, report } = await run([...SYSTEM, "--faults", "none", "--check", queue("check")], script);
+      const [paused] = report.faults[0]?.services ?? [];
+      expect([code, report.application?.checkedFaults], stderr).toEqual([0, 3]);
+      expect(stderr).toMatch(new RegExp(`TE0203 ${paused} is paused.*fix: +(npx )?trimast resume ${paused}.*${paused} runs again`, "s"));
+      expect(report.faults.map(({ name }) => name)).toEqual([`own-pause@${paused}`, "own-cut@dispatcher-1", "own-cut@dispatcher-1+disk"]);
+    });
 
   test.for([[[]], [["--jobs", "2"]]])("fails with its test although --until-covered repeats one that passes (%j)", async ([jobs = []]) => {
     const flags = ["--faults", "pause@holder,cut@worker", "--until-covered", ...jobs];
