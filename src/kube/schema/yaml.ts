@@ -17,6 +17,7 @@ import { type Bytes, runAll, type Steps, utf8Text } from "../../lib/base/index.t
 import { readYamlDocumentSteps, readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../lib/base/yaml/index.ts";
 import { isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.ts";
 import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.ts";
+import { separateJsonObjects } from "./json-stream.ts";
 import { NESTING_MAX, YAML_NODES_MAX } from "./limits.ts";
 import type { KindSchema } from "./types.ts";
 import { broken, formatNumberKey, NOT_FINITE, plain, readConfigurationScalar, readScalar, STANDARD_TAG } from "./yaml-scalars.ts";
@@ -184,7 +185,8 @@ const parseManifestYaml = (text: string): Steps<Json> => parseUnique(text.endsWi
 export const parseManifestDocuments = (text: string): readonly Json[] => runAll(parseManifestSteps(text));
 
 /** Like `parseManifestDocuments`, in steps. `bytesMax` limits the size of all documents together, which aliases can multiply. */
-export function* parseManifestSteps(text: string, bytesMax = Number.POSITIVE_INFINITY): Steps<readonly Json[]> {
+export function* parseManifestSteps(input: string, bytesMax = Number.POSITIVE_INFINITY): Steps<readonly Json[]> {
+  const text = separateJsonObjects(input);
   const parsed = yield* readYamlDocumentSteps(text, { ...SYNTAX_ONLY, goTokens: true });
   if (parsed.kind === "error") throw new SyntaxError(`invalid YAML in line ${parsed.line}: ${parsed.message}`);
   const values: Json[] = [];

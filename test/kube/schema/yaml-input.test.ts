@@ -56,3 +56,15 @@ test("stored text with a tab after a block scalar keeps the value that its relea
 test("a configuration keeps the scalars of earlier releases", () => {
   expect(parseStrictYaml('a: _1\nb: !!int "3"\nname: |\n  key')).toEqual({ a: 1, b: "3", name: "key\n" });
 });
+
+test.each([
+  ['{"a":1}{"b":{"c":2}}', [{ a: 1 }, { b: { c: 2 } }]],
+  ['\uFEFF{\r\n  "a": "}{\\""\r\n}\r\n{"b": 9223372036854775807}\r\n', [{ a: '}{"' }, { b: 9223372036854775807n }]],
+  ['{"a":1}\n---\n{"b":2}', [{ a: 1 }, { b: 2 }]],
+  ["{a: '}{'}", [{ a: "}{" }]],
+])("a manifest may have JSON objects in a row: %j", (text, objects) => {
+  expect(parseManifestDocuments(text)).toEqual(objects);
+});
+test("a row of JSON objects whose last one is cut off is refused", () => {
+  expect(() => parseManifestDocuments('{"a":1}{"b":2}{"c":')).toThrow(SyntaxError);
+});
