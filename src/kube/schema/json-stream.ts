@@ -1,3 +1,5 @@
+import { bigintIfAltered, parseJson } from "../../lib/base/index.ts";
+
 /**
  * kubectl accepts JSON objects that simply follow each other, as `jq '.items[]'` prints them. This puts YAML's separator between them.
  * Any other text is returned unchanged.
@@ -23,7 +25,7 @@ export function separateJsonObjects(text: string): string {
 
 function isJson(text: string): boolean {
   try {
-    JSON.parse(text);
+    parseJson(text, bigintIfAltered);
     return true;
   } catch {
     return false;
