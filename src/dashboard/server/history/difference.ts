@@ -13,7 +13,7 @@ export type Step = string | number | { readonly key: Fields; readonly at: number
 export interface Difference {
   /** The place in a form for people, such as spec.template.spec.containers[web].image. */
   readonly path: string;
-  /** The same place without ambiguity, because a field's name may contain dots and brackets. */
+  /** This identifies the field without ambiguity, because a field's name may contain dots and brackets. */
   readonly steps: readonly Step[];
   /** A side is absent if the value is new or gone. */
   readonly before?: Value;
@@ -82,7 +82,7 @@ function compareLists(steps: readonly Step[], before: readonly Value[], after: r
 
 type Keyed = ReadonlyMap<string, { readonly key: Fields; readonly at: number; readonly item: Fields }>;
 
-/** Returns undefined unless the keys tell all items apart. */
+/** Returns undefined unless each item has a unique key. */
 function indexByKeys(items: readonly Value[], keys: readonly string[]): Keyed | undefined {
   if (keys.length === 0 || !items.every(isFields)) return undefined;
   if (items.some((item) => keys.some((name) => typeof fieldOf(item, name) === "object"))) return undefined;

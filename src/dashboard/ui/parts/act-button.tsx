@@ -13,7 +13,7 @@ const awaited = signal<{ readonly id: string; readonly warning: string } | undef
 let nextId = 1;
 
 interface ActButtonProps extends Pick<ButtonHTMLAttributes<HTMLButtonElement>, "class" | "title" | "aria-label"> {
-  /** Does the act. A string that it returns is shown as a notice, and so is its error, unless that asks for a confirmation. */
+  /** Runs the action. Its result or error is shown as a notice, unless the error requests a confirmation. */
   readonly act: (isConfirmed: boolean) => Promise<unknown>;
   /** With this, the first press only shows the warning. */
   readonly warning?: string | undefined;
@@ -31,7 +31,7 @@ export function ActButton({ act, warning, postsTo, disabled = false, title, chil
   const [id] = useState(() => `act-${nextId++}`);
   const [isBusy, setBusy] = useState(false);
   const rights = useRights<"post">(postsTo === undefined ? {} : { post: { verb: "post", path: postsTo } });
-  // Without a quorum the API may not be able to tell, and the buttons must still work then.
+  // Without a quorum the access review may fail, and the buttons must still work then.
   const isForbidden = postsTo !== undefined && rights.read.kind === "known" && !rights.has("post");
   const shownWarning = awaited.value?.id === id ? awaited.value.warning : undefined;
   useKeptFocus(id);

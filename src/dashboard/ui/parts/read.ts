@@ -57,7 +57,7 @@ export function useRead<T>(
     const run = (): void =>
       void load(stop.signal).then(
         (read) => finish(() => stamp(read), refreshMs),
-        // What is not found may be created later. Repeating a forbidden read would fill the list of refused requests.
+        // A missing object may be created later. Repeating a forbidden read would fill the list of refused requests.
         (error: Error) =>
           finish((before) => failedRead(error, before), isTemporary(error) ? RETRY_MS : isForbidden(error) ? undefined : refreshMs),
       );

@@ -25,7 +25,7 @@ const STATES: Readonly<Record<HollowNodeFrame["state"], { readonly text: string;
 
 /** Lists the hollow nodes and their zones, with the faults that they can take. */
 export function HollowNodes({ count, nodes, zones }: NonNullable<QuorumFrame["hollowNodes"]>) {
-  // Each row asks for the user's permission, so the rows are made only when they are shown.
+  // Each row sends an access review, so the rows are rendered only when they are visible.
   const [isOpen, setOpen] = useState(false);
   return (
     <details aria-label="Hollow nodes" onToggle={(event) => setOpen(event.currentTarget.open)}>

@@ -55,7 +55,7 @@ export async function propose(path: string, draft: Draft): Promise<Proposal> {
   return { lines: diff(toComparedText(theirs), toComparedText(result)), patch, conflicts };
 }
 
-/** Returns false, and saves nothing, if somebody has changed the edited fields or replaced the object since the review. */
+/** Returns false, and saves nothing, if the edited fields have changed or the object was replaced since the review. */
 export async function save(path: string, draft: Draft, reviewed: Proposal): Promise<boolean> {
   const isOutdated = async (): Promise<boolean> => encodeJson((await rebase(path, draft)).operations) !== reviewed.patch;
   if (await isOutdated()) return false;
@@ -63,7 +63,7 @@ export async function save(path: string, draft: Draft, reviewed: Proposal): Prom
     await sendPatch(path, reviewed.patch);
     return true;
   } catch (error) {
-    // The API answers a failed test like an invalid value, and does not say which test it was.
+    // The API reports a failed test of a JSON patch like an invalid value, and does not name the test.
     if (error instanceof Refused && error.code === 422 && (await isOutdated())) return false;
     throw error;
   }

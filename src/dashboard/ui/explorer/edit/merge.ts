@@ -91,6 +91,6 @@ export function toPatch(before: Value | undefined, after: Value | undefined, pat
       );
   if (isSame(before, after)) return [];
   const change: PatchOperation = after === undefined ? { op: "remove", path } : { op: "add", path, value: after };
-  // Kubernetes lets a missing field pass a test against null. Without it, a new map would replace one that somebody has just added.
+  // Kubernetes lets a missing field pass a test against null. Without it, a new map would replace one that another client has just added.
   return [{ op: "test", path, value: before ?? null }, change];
 }
