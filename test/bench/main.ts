@@ -10,7 +10,7 @@ import { summarise, tableText } from "./table.ts";
 const HELP = `npm run bench -- NAME [NAME...] [--pairs 5] [--seconds 4 | --requests N] [--kills 20] [--settle 60] [--idle 20] [--keys 1000000] [--watchers 10000]
                      [--changes 2000] [--nodes 1000] [--heartbeat-factor 1] [--peers FOLDER] [--members 3] [--only PATTERN] [--size 50000x1024] [--scale 1]
                      [--peer PATH-OF-ETCD] [--api-peer PATH-OF-KUBE-APISERVER] [--node-peer KUBECONFIG] [--proxy-peer PATH-OF-KUBE-PROXY]
-                     [--dns-peer PATH-OF-COREDNS] [--tls] [--grpc-server wire|grpc-js] [--json] [--short]
+                     [--dns-peer PATH-OF-COREDNS] [--previous BUILT-CHECKOUT] [--tls] [--grpc-server wire|grpc-js] [--json] [--short]
 
 ${Object.entries(BENCHES)
   .map(([name, b]) => `  ${name.padEnd(20)}${b.what}`)
@@ -42,6 +42,7 @@ const { values, positionals } = parseArgs({
     "heartbeat-factor": text,
     peers: text,
     peer: text,
+    previous: text,
     "api-peer": text,
     "node-peer": text,
     "proxy-peer": text,
@@ -83,6 +84,7 @@ async function main(): Promise<number> {
     changes: number(values.changes, 2_000, 50),
     peers: values.peers,
     peerBinary,
+    previous: values.previous,
     apiPeerBinary: values["api-peer"] ?? findPeer("kube-apiserver"),
     nodePeer: values["node-peer"],
     proxyPeer: values["proxy-peer"],

@@ -30,6 +30,8 @@ export interface BenchOptions {
   /** Watchers are measured over this many changes in each run. */
   readonly changes: number;
   readonly peerBinary: string | undefined;
+  /** A built checkout of an earlier release, for the rows that compare Trimast with itself. */
+  readonly previous?: string | undefined;
   /** A kube-apiserver, which runs on three members of the peer. */
   readonly apiPeerBinary: string | undefined;
   /** Of a cluster whose one node has Kubernetes' own kubelet, and the image of the bench. */
