@@ -1,14 +1,11 @@
 import { advise, type Fix, fixFor } from "../cluster/settings/index.ts";
+import { EXIT, type ExitCode } from "./exit-codes.ts";
 
 // Lists every error code of the CLI with its exit code, title, explanation and suggested fix. A master is one instance of the control
 // plane, with a member of the etcd-compatible store.
 //
 // Some fixes depend on how the cluster was started, so `advise` and `fixFor` look them up by problem and kind of cluster. For example,
 // a cluster is stopped with `trimast down` if it was started with `trimast up`, but with systemctl if it was set up with `trimast init`.
-
-/** The systemd unit does not restart the service after exit code 78 (EX_CONFIG). */
-export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, noRestart: 78, interrupted: 130 } as const;
-export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
 /** Advises replacing a master that lost its data if other masters exist, and restoring a backup otherwise. */
 const replaceOrRestore: Fix = (clusterKind, name) =>

@@ -22,9 +22,11 @@ import { classifyWriteFailure, errnoName } from "../lib/host/folders/index.ts";
 import { BackupUnreadable } from "../master/backups/index.ts";
 import { OperationError, type Reason } from "../operations/base/index.ts";
 import { EtcdError } from "../store/etcd/api/index.ts";
-import { ERRORS, type ErrorCode, type ExitCode } from "./error-table.ts";
+import { ERRORS, type ErrorCode } from "./error-table.ts";
+import type { ExitCode } from "./exit-codes.ts";
 
-export { ERRORS, type ErrorCode, EXIT, type ExitCode } from "./error-table.ts";
+export { ERRORS, type ErrorCode } from "./error-table.ts";
+export { EXIT, type ExitCode } from "./exit-codes.ts";
 
 const NOT_WRITABLE_IN_IMAGE =
   "the image does not run as root: pass the owner of that path as --user, or put the data below /var/lib/etcd, /var/etcd or /etcd-data, with a volume there";

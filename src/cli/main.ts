@@ -1,19 +1,14 @@
 import { replaceNodeLookup } from "../lib/host/lookup/index.ts";
 import {
-  applySourceMaps,
   dieOfStopSignal,
   handlePendingSignals,
   ignoreHangupWithoutTerminal,
   ignoreSignalsAsGoDoes,
   keepPipeModes,
 } from "../lib/host/start/index.ts";
-import { fullPlace } from "../operations/start/index.ts";
-import { toCliError } from "./errors.ts";
-import { typedDataDir } from "./hints.ts";
-import { errorText, processOut } from "./out.ts";
+import { runCommandLine } from "./dispatch.ts";
+import { processOut } from "./out.ts";
 import { watchOutput } from "./output-failure.ts";
-import { runProgram } from "./program/program.ts";
-import { dataDirOf } from "./resolve.ts";
 import { hideSecrets, isNamedEtcd, isNamedEtcdctl, recoverArgumentBytes, showAsEtcd } from "./terminal/index.ts";
 
 /** These commands run masters in their own process. */
@@ -48,14 +43,9 @@ async function main(): Promise<void> {
   let hasEnded = false;
   const concludeOutput = watchOutput(process.argv[2], () => hasEnded);
   try {
-    process.exitCode = await runProgram(process.argv.slice(2), out);
+    process.exitCode = await runCommandLine(process.argv.slice(2), out);
   } catch (error) {
-    const typed = typedDataDir(process.argv.slice(2));
-    const known = toCliError(error, () => fullPlace([typed ?? dataDirOf(undefined, process.env), ...process.argv.slice(2)]));
-    out.complain(errorText(out.errorStyle, known, process.argv.slice(2)));
-    if (known.code === "TE0003" && known.cause instanceof Error && process.env["TRIMAST_DEBUG"])
-      out.complain(applySourceMaps(String(known.cause.stack)));
-    process.exitCode = known.exit;
+    process.exitCode = (await import("./error-text.ts")).reportError(error, process.argv.slice(2), out);
   }
   hasEnded = true;
   // Sockets that idle and terminal input would hold the process back; what was printed leaves first.

@@ -1,4 +1,4 @@
-import { EXIT } from "./errors.ts";
+import { EXIT } from "./exit-codes.ts";
 
 /** A shell reports this code for a program that SIGPIPE has ended. */
 const CLOSED_PIPE_EXIT = 141;

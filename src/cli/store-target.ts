@@ -9,11 +9,11 @@ import { isQuorumLost, toStoreOperationError } from "../operations/observe/remot
 import { clusterClientOptions, type TlsFlags, tlsFor } from "../operations/store-tls/index.ts";
 import type { Credentials } from "../store/etcd/api/index.ts";
 import { RemoteEtcd, type RemoteOptions } from "../store/etcd/rpc/client/index.ts";
+import { parseDurationFlag } from "./duration-flag.ts";
 import { CliError, ERRORS, type ExitCode } from "./errors.ts";
 import { KV_TIMEOUT_MS } from "./limits.ts";
 import { chosenDataDir, dataDirOf } from "./resolve.ts";
 import { readSecretFlag } from "./secrets.ts";
-import { parseDurationFlag } from "./verbs/faults.ts";
 
 // Decides which store a command talks to, and with which credentials.
 

@@ -1,9 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import type { Command } from "commander";
 import { expect, test } from "vitest";
+import { runCommandLine } from "../../src/cli/dispatch.ts";
 import type { Out } from "../../src/cli/out.ts";
 import { FIRST_STEPS, HELP } from "../../src/cli/program/help.ts";
-import { buildProgram, runProgram } from "../../src/cli/program/program.ts";
+import { buildProgram } from "../../src/cli/program/program.ts";
 import { PLAIN } from "../../src/cli/style.ts";
 import { defaultClusterSpec, effectiveKeys } from "../../src/cluster/settings/index.ts";
 
@@ -48,7 +49,7 @@ test.each([
 ])("trimast %j", async (args, pattern) => {
   const printed: string[] = [];
   expect(
-    await runProgram(
+    await runCommandLine(
       args,
       outTo((text) => void printed.push(text)),
     ),
@@ -57,7 +58,7 @@ test.each([
 });
 
 test("stop suggests down", () =>
-  expect(runProgram(["stop"], outTo(ignore))).rejects.toMatchObject({ code: "TE0002", fix: expect.stringContaining("trimast down") }));
+  expect(runCommandLine(["stop"], outTo(ignore))).rejects.toMatchObject({ code: "TE0002", fix: expect.stringContaining("trimast down") }));
 
 test("the effective configuration has the file's names and units", () => {
   const keys = effectiveKeys({ ...defaultClusterSpec(1), eventTtlMs: 120_000 });

@@ -1,6 +1,7 @@
+import { runCommandLine } from "../../src/cli/dispatch.ts";
+import { errorText } from "../../src/cli/error-text.ts";
 import { toCliError } from "../../src/cli/errors.ts";
-import { errorText, processOut } from "../../src/cli/out.ts";
-import { runProgram } from "../../src/cli/program/program.ts";
+import { processOut } from "../../src/cli/out.ts";
 import type { Ended } from "./command-line.ts";
 
 /**
@@ -16,7 +17,7 @@ export async function runInProcess(args: readonly string[]): Promise<Ended> {
     },
   });
   const out = processOut({ env: { NO_COLOR: "1" }, stdout: streamOf("stdout"), stderr: streamOf("stderr") });
-  const code = await runProgram(args, out).catch((error: unknown) => {
+  const code = await runCommandLine(args, out).catch((error: unknown) => {
     const known = toCliError(error);
     out.complain(errorText(out.errorStyle, known, args));
     return known.exit;

@@ -4,12 +4,12 @@ import { decide, type Outcome, type Policy } from "../../faults/verdict/index.ts
 import { collectEvidence, mergeEvidence, mergeReports } from "../../testing/chaos/index.ts";
 import type { RunningCommand } from "../../testing/keeper/index.ts";
 import { saveReport } from "../../testing/try/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError, EXIT } from "../errors.ts";
 import type { Out } from "../out.ts";
 import { ok } from "../style.ts";
 import { junitErrorText } from "../try/junit.ts";
 import { redactCommand } from "../try/redact.ts";
-import { parseDurationFlag } from "../verbs/faults.ts";
 import {
   type ChaosFlags,
   type ChosenFaults,

@@ -13,10 +13,10 @@ import {
 import { isNodeVerb, isServiceVerb, NODE_VERBS, SERVICE_VERBS } from "../../faults/table/index.ts";
 import { isNodeVictim } from "../../kube/meta/index.ts";
 import { type ApplicationOptions, PATIENCE_MS } from "../../testing/chaos/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError } from "../errors.ts";
 import { addNpxIfNeeded, shellQuote } from "../hints.ts";
 import { parseIntegerFlag } from "../try/flag-values.ts";
-import { parseDurationFlag } from "../verbs/faults.ts";
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */

@@ -14,10 +14,7 @@ import {
 import { type Bytes, latin1, NotText, textOf } from "../../lib/base/index.ts";
 import type { TxnRequest } from "../../store/etcd/api/index.ts";
 import { CliError } from "../errors.ts";
-import { bytesOfArgument } from "../terminal/index.ts";
-
-export const LOST_BYTES = "an argument is not valid UTF-8, and its bytes were lost before they reached this program";
-export const LOST_BYTES_FIX = 'pass a value on standard input, or write the key with escapes such as "\\xff" in a transaction';
+import { bytesOfArgument, LOST_BYTES, LOST_BYTES_FIX } from "../terminal/index.ts";
 
 export function toByteString(argument: string): ByteString {
   const bytes = bytesOfArgument(argument);

@@ -10,13 +10,8 @@ import { addKeyCommands } from "./keys.ts";
 import { addStore, withConnection, withStoreCredentials } from "./kv.ts";
 import { addMachineCommands } from "./machines.ts";
 
-/** Runs one command line and answers with its exit code. */
+/** Parses and runs a command of Trimast's own, and returns its exit code. */
 export async function runProgram(args: readonly string[], out: Out): Promise<ExitCode> {
-  // etcd's flags are its own: commander does not parse them.
-  if (args[0] === "etcd") return (await import("../verbs/etcd.ts")).etcd(args.slice(1), out);
-  if (args[0] === "etcdctl") return (await import("../verbs/etcdctl.ts")).etcdctl(args.slice(1), out);
-  if (args[0] === "kube-apiserver") return (await import("../verbs/kube-apiserver.ts")).kubeApiserver(args.slice(1), out);
-  if (args[0] === "help") return runProgram([...args.slice(1), "--help"], out);
   const result: { code: ExitCode } = { code: EXIT.done };
   const program = buildProgram(out, (code) => {
     result.code = code;
@@ -54,7 +49,7 @@ export function buildProgram(out: Out, done: Done): Command {
   addLooking(program, out, done);
   addStore(program, out, done);
   addOthers(program, out, done);
-  // These entries exist only for the help. `runProgram` runs the commands itself.
+  // These entries exist only for the help. `runCommandLine` runs the commands itself.
   program.command("etcd [flags...]").allowUnknownOption();
   program.command("etcdctl [args...]").allowUnknownOption();
   addHelp(program);
@@ -135,7 +130,7 @@ function addApi(program: Command, out: Out, done: Done): void {
     .option("--listen <address>", "host:port of the API", "127.0.0.1:6443")
     .addOption(kubernetesOption())
     .action(async (flags) => done(await (await import("../verbs/apiserver.ts")).apiserver(flags, out)));
-  // This entry exists only for the help. `runProgram` runs the command itself.
+  // This entry exists only for the help. `runCommandLine` runs the command itself.
   program.command("kube-apiserver [flags...]").allowUnknownOption();
   program.command("driver").action(async () => done(await (await import("../verbs/driver.ts")).driver(out)));
   program

@@ -1,11 +1,11 @@
 import { checkRecordable, recordCluster } from "../../testing/recorder/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { EXIT, type ExitCode } from "../errors.ts";
 import { addNpxIfNeeded, shellQuote } from "../hints.ts";
 import type { Out } from "../out.ts";
 import { dataDirOf } from "../resolve.ts";
 import { withStore } from "../store-target.ts";
 import { ok } from "../style.ts";
-import { parseDurationFlag } from "../verbs/faults.ts";
 
 export interface RecordFlags {
   readonly dataDir?: string;

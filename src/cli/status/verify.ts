@@ -1,5 +1,6 @@
 import { type Check, type VerifyReport, verifyStore } from "../../operations/verify/index.ts";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import { addDataDirToHint } from "../hints.ts";
 import { KV_TIMEOUT_MS } from "../limits.ts";
@@ -7,7 +8,6 @@ import type { Out } from "../out.ts";
 import { dataDirOf } from "../resolve.ts";
 import { createClientOptionsFactory, explicitEndpoints, type StoreFlags } from "../store-target.ts";
 import { bad, ok, type Style, warn } from "../style.ts";
-import { parseDurationFlag } from "../verbs/faults.ts";
 
 /**
  * Implements `trimast verify`, which checks the files of stopped store members and compares the data of running ones.

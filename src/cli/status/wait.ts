@@ -10,12 +10,12 @@ import {
 } from "../../cluster/members/index.ts";
 import { OperationError } from "../../operations/base/index.ts";
 import { observeWholeCluster } from "../../operations/observe/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import { WAIT_TIMEOUT_MS } from "../limits.ts";
 import type { Out } from "../out.ts";
 import { dataDirOf } from "../resolve.ts";
 import { ok } from "../style.ts";
-import { parseDurationFlag } from "../verbs/faults.ts";
 
 export const CONDITIONS = ["quorum", "leader", "ready"] as const;
 export type Condition = (typeof CONDITIONS)[number];

@@ -6,6 +6,9 @@ const REPLACEMENT = "\ufffd";
 /** A recovered byte above 127 is kept as this code plus its value. That is a lone surrogate, which no decoded argument contains. */
 const ESCAPE_BASE = 0xdc00;
 
+export const LOST_BYTES = "an argument is not valid UTF-8, and its bytes were lost before they reached this program";
+export const LOST_BYTES_FIX = 'pass a value on standard input, or write the key with escapes such as "\\xff" in a transaction';
+
 /** Returns true if the program was started through a link with the name `etcdctl`. */
 export const isNamedEtcdctl = (): boolean => basename(process.argv[1] ?? "") === "etcdctl";
 

@@ -1,6 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { ownedPath } from "../../cluster/directory/index.ts";
 import { startChild } from "../../lib/host/programs/index.ts";
 
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {
@@ -15,7 +14,9 @@ const escapeHtml = (text: string): string => text.replace(/[<>&"]/g, (character)
  * process's arguments. The browser therefore gets a page that only its owner can read, and that redirects to the link. The page is in the
  * data directory, because a sandboxed browser has its own /tmp.
  */
-export function openInBrowser(link: string, dataDir: string): void {
+export async function openInBrowser(link: string, dataDir: string): Promise<void> {
+  // Every command loads this room, and `etcdctl` needs nothing else of a cluster's directory.
+  const { ownedPath } = await import("../../cluster/directory/index.ts");
   const page = resolve(ownedPath(dataDir, "run", "dashboard.html"));
   const target = escapeHtml(link);
   mkdirSync(dirname(page), { recursive: true, mode: 0o700 });

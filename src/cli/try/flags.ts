@@ -3,9 +3,9 @@ import { basename, dirname, join, resolve } from "node:path";
 import { expandKindName, FAMILIES, OPT_IN_KINDS, type Plan } from "../../faults/search/index.ts";
 import { AcceptedFindings, assignShard, type PlanFile, parsePlanFile } from "../../testing/try/index.ts";
 import type { Scenario } from "../../testing/try/types.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError } from "../errors.ts";
 import { TRY_DEFAULTS, TRY_JOB_BYTES, TRY_JOBS_MAX, TRY_JOBS_PER_CPU, TRY_SHARDS_MAX } from "../limits.ts";
-import { parseDurationFlag } from "../verbs/faults.ts";
 import { parseFlagFile, parseIntegerFlag } from "./flag-values.ts";
 import { buildScenario, type ScenarioFlags } from "./scenario-flags.ts";
 

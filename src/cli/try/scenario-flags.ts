@@ -3,9 +3,9 @@ import { HIDDEN } from "../../kube/secrets/index.ts";
 import { omitUndefined } from "../../lib/base/index.ts";
 import { findUnsupportedInterpreter, isIgnoreRule, parseSteps, shellFor } from "../../testing/try/index.ts";
 import type { Scenario } from "../../testing/try/types.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError } from "../errors.ts";
 import { TRY_DEFAULTS, TRY_NODES_MAX } from "../limits.ts";
-import { parseDurationFlag } from "../verbs/faults.ts";
 import { parseFlagFile, parseIntegerFlag } from "./flag-values.ts";
 
 // `trimast try` tests a controller by injecting faults. This file parses the flags that describe the user's test, the `Scenario`.

@@ -70,12 +70,8 @@ function openDashboard({ out, plan }: KeyContext): void {
   const link = dashboardLink(plan.dataDir);
   if (link === undefined) return out.print(warn(out.style, "this cluster has no dashboard"));
   out.print(ok(out.style, link));
-  try {
-    openInBrowser(link, plan.dataDir);
-  } catch (error) {
-    // A full disk must not end the cluster that this process supervises.
-    out.print(warn(out.style, `cannot open the browser: ${(error as Error).message}`));
-  }
+  // A full disk must not end the cluster that this process supervises.
+  openInBrowser(link, plan.dataDir).catch((error: Error) => out.print(warn(out.style, `cannot open the browser: ${error.message}`)));
 }
 
 function killLeader({ out, supervisor }: KeyContext): void {

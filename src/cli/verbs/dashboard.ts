@@ -27,6 +27,6 @@ export async function dashboard(flags: DashboardFlags, out: Out): Promise<ExitCo
   if (verdictOf(view) !== "quorum")
     out.complain(warn(out.errorStyle, addDataDirToHint("this link works only once the quorum is back   details: trimast status", dataDir)));
   out.print(link);
-  if (flags.open) openInBrowser(link, dataDir);
+  if (flags.open) await openInBrowser(link, dataDir);
   return EXIT.done;
 }

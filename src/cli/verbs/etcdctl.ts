@@ -1,17 +1,16 @@
 import { constants } from "node:os";
-import { TEMPORARY_CLUSTER_VARIABLE } from "../../cluster/settings/index.ts";
-import { CommandFailure, type Environment, type LocalCluster, runEtcdctl } from "../../compat/etcdctl/index.ts";
+import { type Environment, runEtcdctl } from "../../compat/etcdctl/index.ts";
 import { ignoresHangup } from "../../lib/host/start/index.ts";
-import { type ExitCode, toCliError } from "../errors.ts";
-import { LOST_BYTES, LOST_BYTES_FIX } from "../kv/arguments.ts";
-import { errorText, type Out } from "../out.ts";
-import { PLAIN } from "../style.ts";
-import { bytesOfArgument, isNamedEtcdctl, readHiddenLine } from "../terminal/index.ts";
-import { directoryOf } from "../which-cluster.ts";
+import type { ExitCode } from "../exit-codes.ts";
+import type { Out } from "../out.ts";
+import { bytesOfArgument, isNamedEtcdctl, LOST_BYTES, LOST_BYTES_FIX, readHiddenLine } from "../terminal/index.ts";
 
 const STOP_SIGNALS = ["SIGINT", "SIGTERM"] as const;
-/** These are etcdctl's exit codes for a general error and for bad arguments. */
-const [FAILED, BAD_ARGUMENTS] = [1, 128];
+/** This is etcdctl's exit code for bad arguments. */
+const BAD_ARGUMENTS = 128;
+
+/** A command that names its endpoints does not load the code for Trimast's clusters. */
+const loadClusters = () => import("./etcdctl-clusters.ts");
 
 /** Runs etcdctl's command line. Under the name `etcdctl` it knows no cluster of Trimast but a temporary one. */
 export async function etcdctl(args: readonly string[], out: Out): Promise<ExitCode> {
@@ -32,8 +31,8 @@ export async function etcdctl(args: readonly string[], out: Out): Promise<ExitCo
     complain: (text) => out.complain(text),
     listenForStop: handleStopSignals(),
     ignoresHangup: ignoresHangup(),
-    findTemporaryCluster,
-    findCluster: isLink ? undefined : (choice) => findCluster(choice, args),
+    findTemporaryCluster: async () => (await loadClusters()).findTemporaryCluster(),
+    findCluster: isLink ? undefined : async (choice) => (await loadClusters()).findCluster(choice, args),
   };
   return (await runEtcdctl(words, environment)) as ExitCode;
 }
@@ -47,29 +46,4 @@ function handleStopSignals(): Environment["listenForStop"] {
     for (const signal of STOP_SIGNALS) process.on(signal, () => stop.abort()).off(signal, exit);
     return stop.signal;
   };
-}
-
-async function findTemporaryCluster(): Promise<LocalCluster | undefined> {
-  if (!process.env[TEMPORARY_CLUSTER_VARIABLE]) return undefined;
-  const { readTls } = await import("../../operations/store-tls/index.ts");
-  const fileOf = (name: string) => ({ value: process.env[name] || undefined, from: name });
-  const tls = readTls({ ca: fileOf("ETCD_CACERT"), cert: fileOf("ETCD_CERT"), key: fileOf("ETCD_KEY") });
-  return {
-    endpoints: (process.env["ETCD_ENDPOINTS"] ?? "").split(",").filter((url) => url !== ""),
-    optionsFor: (endpoints) => ({ endpoints, ignoreProxy: true, ...(tls && { tls }) }),
-  };
-}
-
-type Choice = Parameters<NonNullable<Environment["findCluster"]>>[0];
-
-async function findCluster({ name, dataDir }: Choice, args: readonly string[]): Promise<LocalCluster | undefined> {
-  const { createClientOptionsFactory, hasNoTarget, resolveStoreEndpoints } = await import("../store-target.ts");
-  try {
-    const directory = name === undefined ? dataDir : directoryOf(name);
-    const flags = directory === undefined ? {} : { dataDir: directory };
-    if (hasNoTarget(flags)) return undefined;
-    return { endpoints: resolveStoreEndpoints(flags), optionsFor: createClientOptionsFactory(flags) };
-  } catch (error) {
-    throw new CommandFailure(FAILED, errorText(PLAIN, toCliError(error), ["etcdctl", ...args]));
-  }
 }

@@ -11,13 +11,14 @@ import {
 } from "../../faults/table/index.ts";
 import { nearest, omitUndefined, toOneLine } from "../../lib/base/index.ts";
 import { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "../../operations/client-fault/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import { addDataDirToHint, addNpxIfNeeded } from "../hints.ts";
 import type { Out } from "../out.ts";
 import { listenForInterrupt } from "../signals.ts";
 import { ok, bad as styleAsError, table, warn } from "../style.ts";
 import { forProgress } from "./fault-output.ts";
-import { type FaultFlags, observeRunningCluster, parseDurationFlag } from "./faults.ts";
+import { type FaultFlags, observeRunningCluster } from "./faults.ts";
 import { kill } from "./kill.ts";
 
 // Implements `trimast fault`, which injects a failure into the requests of one client of a running cluster, to test how that client

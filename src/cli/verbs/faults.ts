@@ -13,6 +13,7 @@ import {
 import { fixFor, parseDuration } from "../../cluster/settings/index.ts";
 import { FAULT_MS_MAX, isServiceVerb, listVerbsEndedBy } from "../../faults/table/index.ts";
 import { observeLocalCluster, parseMasterNames } from "../../operations/observe/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError, type ExitCode } from "../errors.ts";
 import { RECOVERY_MS_MAX } from "../limits.ts";
 import { namesHollowNodes, runOnHollowNodes } from "../nodes/hollow-faults.ts";
@@ -211,11 +212,3 @@ export async function observeRunningCluster(flags: FaultFlags): Promise<{ readon
 const namesOrLeader = (view: ClusterView, names: readonly string[]): readonly string[] => [
   ...new Set(names.flatMap((n) => (n === "leader" || n === "follower" ? [chosen(view, n).name] : parseMasterNames(view.file.spec, [n])))),
 ];
-
-export function parseDurationFlag(text: string | undefined, what: string): number | undefined {
-  if (text === undefined) return undefined;
-  const ms = parseDuration(text);
-  if (ms === undefined)
-    throw new CliError("TE0002", `${what} ${text} is not a duration such as 200ms, 10s or 1m`, { fix: "write 200ms, 10s or 1m" });
-  return ms;
-}

@@ -3,12 +3,12 @@ import { LATEST_RELEASE } from "../../kube/meta/release/index.ts";
 import { observeWholeCluster, requireClusterFile } from "../../operations/observe/index.ts";
 import { raiseClusterVersion, type Versions } from "../../operations/upgrade/index.ts";
 import { promptForConfirmation } from "../confirm.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import type { Out } from "../out.ts";
 import { dataDirOf } from "../resolve.ts";
 import { createClientOptionsFactory, explicitEndpoints, resolveStoreEndpoints, type StoreFlags } from "../store-target.ts";
 import { ok, warn } from "../style.ts";
-import { parseDurationFlag } from "./faults.ts";
 
 export interface FinishUpgradeFlags extends StoreFlags {
   readonly output?: string;

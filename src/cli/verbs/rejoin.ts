@@ -1,6 +1,7 @@
 import { readClusterFile } from "../../cluster/directory/index.ts";
 import { readFlagOrEnv } from "../../cluster/settings/index.ts";
 import { type RejoinEvent, rejoinMaster } from "../../operations/rejoin/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { EXIT, type ExitCode } from "../errors.ts";
 import { addNpxIfNeeded, shellQuote } from "../hints.ts";
 import { KV_TIMEOUT_MS } from "../limits.ts";
@@ -10,7 +11,6 @@ import { resolveMasterSettings } from "../settings.ts";
 import { printStartEvents } from "../start-events.ts";
 import { explicitEndpoints, readStoreCredentials, type StoreFlags } from "../store-target.ts";
 import { ok } from "../style.ts";
-import { parseDurationFlag } from "./faults.ts";
 
 export interface RejoinFlags extends StoreFlags {
   readonly config?: string;

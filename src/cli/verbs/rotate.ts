@@ -3,13 +3,13 @@ import { createNodeClock } from "../../lib/host/node/index.ts";
 import type { Phase, RotationKind } from "../../master/rotation/index.ts";
 import { requireClusterFile } from "../../operations/observe/index.ts";
 import { type RotationEvent, rotateKeys, type WaitReason } from "../../operations/rotate/index.ts";
+import { parseDurationFlag } from "../duration-flag.ts";
 import { CliError, EXIT, type ExitCode } from "../errors.ts";
 import { addDataDirToHint, addNpxIfNeeded } from "../hints.ts";
 import type { Out } from "../out.ts";
 import { dataDirOf } from "../resolve.ts";
 import { createClientOptionsFactory, resolveStoreEndpoints, type StoreFlags } from "../store-target.ts";
 import { ok, warn } from "../style.ts";
-import { parseDurationFlag } from "./faults.ts";
 
 // Implements two commands that replace keys while the cluster runs. `trimast rotate tokens` replaces the key that signs service account
 // tokens, and `trimast rotate authority` replaces the certificate authorities (CAs). A rotation has three phases: all components first

@@ -2,8 +2,12 @@ import type { QuorumEvent } from "./events.ts";
 
 type EventOf<Kind> = Extract<QuorumEvent, { kind: Kind }>;
 
-const CONJUNCTION = new Intl.ListFormat("en-GB");
-export const listNames = (names: readonly string[]): string => CONJUNCTION.format(names);
+/** The format is made on first use, because that takes 15 ms, and every program loads this file. */
+let conjunction: Intl.ListFormat | undefined;
+export function listNames(names: readonly string[]): string {
+  conjunction ??= new Intl.ListFormat("en-GB");
+  return conjunction.format(names);
+}
 
 const LEADER_LOSSES: Readonly<Record<EventOf<"leaderLost">["reason"], (leader: string) => string>> = {
   timeout: (leader) => `timed out: its leader ${leader} had been silent for too long`,
