@@ -1294,6 +1294,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   cli: {
     may: [
+      "testing/keeper/child",
       "testing/driver",
       "store/raft/story",
       "kube/meta/release",
@@ -1686,8 +1687,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: ["cluster/pki", "cluster/settings", "lib/base/yaml", "lib/host/folders", "lib/host/text"],
     node: true,
   },
+  "testing/keeper/child": { may: ["lib/host/process", "lib/host/programs", "lib/host/start"], node: true },
   "testing/keeper": {
     may: [
+      "testing/keeper/child",
       "cluster/directory",
       "cluster/processes",
       "lib/host/process",

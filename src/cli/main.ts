@@ -39,6 +39,7 @@ async function main(): Promise<void> {
     showAsEtcd();
     process.argv.splice(2, 0, "etcd");
   } else hideSecrets();
+  if (command === "run" || command === "try") (await import("../testing/keeper/child/index.ts")).preloadKeeper();
   const out = processOut();
   let hasEnded = false;
   const concludeOutput = watchOutput(process.argv[2], () => hasEnded);

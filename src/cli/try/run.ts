@@ -1,19 +1,17 @@
 import { isatty } from "node:tty";
+import { readClusterFile } from "../../cluster/directory/index.ts";
 import { kubeconfigPath } from "../../cluster/pki/index.ts";
 import { clientEnvironment } from "../../cluster/processes/index.ts";
 import { type ClusterSpec, readClusterConfig, readFlagOrEnv, resolveConfigPath, toOpenStoreUrl } from "../../cluster/settings/index.ts";
 import { assertDefined } from "../../lib/base/index.ts";
-import { requireClusterFile } from "../../operations/observe/index.ts";
 import type { RunningCluster } from "../../testing/chaos/index.ts";
 import { CommandNotStarted, startCommand, writeStoreCertificates } from "../../testing/keeper/index.ts";
-import { assertFileDoesNotExist } from "../../testing/recorder/index.ts";
 import type { ChaosRun, RunResult } from "../chaos/chaos.ts";
 import type { ChaosFlags } from "../chaos/flags.ts";
 import type { ChaosJob } from "../chaos/job.ts";
 import { CliError, type ExitCode, toCliError } from "../errors.ts";
 import { addNpxIfNeeded, shellQuote } from "../hints.ts";
 import type { Out } from "../out.ts";
-import { recordExistingHistory, recordingName } from "../restore/record.ts";
 import { bad, ok, warn } from "../style.ts";
 import { checkFlags } from "../up/flags.ts";
 import { type Cleanup, startCleanup, type TemporaryClusterFlags } from "./cleanup.ts";
@@ -63,7 +61,7 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
     throw new CliError("TE0001", "--keep-ports cannot be used with --from, whose cluster must not use the saved cluster's ports", {
       fix: "leave one of them out",
     });
-  if (typeof recording === "string") assertFileDoesNotExist(recording);
+  if (typeof recording === "string") (await import("../../testing/recorder/index.ts")).assertFileDoesNotExist(recording);
   const chaos = seed === undefined ? undefined : new (await import("../chaos/chaos.ts")).ChaosRun(seed, allFlags, command, out);
   if ((chaos?.jobs.length ?? 1) > 1 && flags.keepPorts)
     throw new CliError("TE0001", "--keep-ports cannot be used with --jobs, whose clusters need different ports", {
@@ -86,7 +84,7 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
     const { code, wasInterrupted, lacksVerdict, failedJob = 0, failureReason = `the command exited with code ${code}` } = result;
     const { dataDir } = clusters[failedJob] ?? first;
     if (code !== 0 && !lacksVerdict && !wasInterrupted && recording !== false)
-      await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failureReason }, out);
+      await saveRecording({ dataDir, recording, failureReason }, out);
     return code as ExitCode;
   } finally {
     await Promise.all(cleanups.map((cleanup) => cleanup.end()));
@@ -101,7 +99,7 @@ interface StartedCluster extends RunningCluster {
 async function startCluster(cleanup: Cleanup, flags: TemporaryClusterFlags, job: ChaosJob | undefined): Promise<StartedCluster> {
   const tempDir = cleanup.directory;
   const dataDir = await cleanup.up(flags, await job?.prepareMasters(tempDir));
-  const { spec } = requireClusterFile(dataDir);
+  const { spec } = assertDefined(readClusterFile(dataDir), "the file of a cluster that is ready");
   return { cleanup, job, spec, dataDir, tempDir, env: buildCommandEnv(spec, dataDir, tempDir) };
 }
 
@@ -158,9 +156,16 @@ function throwStartError(error: unknown): never {
 }
 
 async function saveRecording(
-  { dataDir, file, failureReason }: { readonly dataDir: string; readonly file: string; readonly failureReason: string },
+  {
+    dataDir,
+    recording,
+    failureReason,
+  }: { readonly dataDir: string; readonly recording: string | undefined; readonly failureReason: string },
   out: Out,
 ): Promise<void> {
+  // The recorder needs the store's client, which a run that succeeds never loads.
+  const { recordExistingHistory, recordingName } = await import("../restore/record.ts");
+  const file = recording ?? recordingName(new Date());
   try {
     await recordExistingHistory(dataDir, file);
     out.complain(

@@ -17,7 +17,8 @@ import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToK
 // directory and cluster. When its parent exits, even by SIGKILL, it kills the processes that the parent registered and
 // removes the directory.
 //
-// The parent sends three kinds of IPC request:
+// The parent sends four kinds of IPC request:
+// - "begin" creates the directory.
 // - "up" starts the cluster.
 // - "guard" registers the processes to kill, and replaces the previous list.
 // - "done" announces that the parent is exiting normally.
@@ -36,10 +37,15 @@ export function sendToParent<Code>(event: CleanupEvent<Code>): void {
   if (process.connected) process.send?.(event, undefined, undefined, ignore);
 }
 
-/** Makes this process the owner of a new temporary directory, which it removes when its parent exits in any way. */
-export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>): void {
+/** At the first request, this process becomes the owner of a new temporary directory, which it removes when its parent exits in any way. */
+export function runCleanupProcess<Flags>(commands: ClusterCommands<Flags>): void {
   // Signals for a whole process tree arrive here too. They are ignored, because the parent decides when the command is over.
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, ignore);
+  // If the parent exits without a request, nothing keeps this process alive.
+  process.once("message", () => ownDirectory(commands));
+}
+
+function ownDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): void {
   const [parentMarkPrefix] = process.argv.slice(2);
   const directory = makeDirectory();
   const shutdown = new AbortController();

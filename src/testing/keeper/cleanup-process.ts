@@ -1,8 +1,9 @@
 import { join } from "node:path";
 import { programPath } from "../../cluster/processes/index.ts";
-import { getProcessRef, OWN_MARK_PREFIX } from "../../lib/host/process/index.ts";
-import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.ts";
+import { getProcessRef } from "../../lib/host/process/index.ts";
+import { type Child, waitForEnd } from "../../lib/host/programs/index.ts";
 import { OperationError, type Report, type Warning } from "../../operations/base/index.ts";
+import { startKeeper } from "./child/index.ts";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill, type StartFailure } from "./messages.ts";
 
 export interface CleanupOptions<Code> {
@@ -26,12 +27,7 @@ export class CleanupProcess<Flags, Code> {
 
   private constructor(options: CleanupOptions<Code>) {
     this.#options = options;
-    // Use a separate process group, so that a signal to this process's group does not kill the cleanup process.
-    this.#child = startChild(process.execPath, [programPath("keeper"), OWN_MARK_PREFIX], {
-      stdio: ["ignore", "ignore", "ignore", "ipc"],
-      detached: true,
-      windowsHide: true,
-    });
+    this.#child = startKeeper(programPath("keeper"));
     this.#child.on("message", (event: CleanupEvent<Code>) => {
       if (event.kind === "output") options.report(event);
     });
@@ -39,6 +35,7 @@ export class CleanupProcess<Flags, Code> {
 
   static async start<Flags, Code>(options: CleanupOptions<Code>): Promise<CleanupProcess<Flags, Code>> {
     const cleanup = new CleanupProcess<Flags, Code>(options);
+    cleanup.#send({ kind: "begin" });
     cleanup.#directory = (await cleanup.#waitForEvent("directory")).path;
     return cleanup;
   }

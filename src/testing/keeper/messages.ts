@@ -19,6 +19,8 @@ export interface StartFailure<Code> {
 
 /** `Flags` is the type of the `trimast up` options with which an "up" request starts the cluster. */
 export type CleanupRequest<Flags> =
+  /** This is the first request. It makes the cleanup process create the temporary directory. */
+  | { readonly kind: "begin" }
   /** `env` holds additional variables for the cluster's processes, including restarted ones. */
   | { readonly kind: "up"; readonly flags: Flags; readonly env: NodeJS.ProcessEnv }
   /** Tells the cleanup process which processes to kill when its parent exits. The list replaces the previous one. */
