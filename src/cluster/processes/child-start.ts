@@ -8,14 +8,18 @@ export function confirmRecord(child: Child): void {
   if (child.connected) child.send(RECORDED, () => {});
 }
 
-/** Makes this process exit if its parent ends before `confirmRecord`, because `down` could never find it. */
-export function exitUnlessRecorded(): void {
+/** Makes this process exit if its parent ends before `confirmRecord`, because `down` could never find it. Resolves when that has come. */
+export function exitUnlessRecorded(): Promise<void> {
   const exit = (): never => process.exit(1);
   if (!process.connected) exit();
   process.on("disconnect", exit);
-  process.on("message", ({ kind }: { readonly kind: string }) => {
-    if (kind === RECORDED.kind) process.off("disconnect", exit);
-  });
+  return new Promise((resolve) =>
+    process.on("message", ({ kind }: { readonly kind: string }) => {
+      if (kind !== RECORDED.kind) return;
+      process.off("disconnect", exit);
+      resolve();
+    }),
+  );
 }
 
 const DESCRIPTOR_TABLE = "/proc/self/fd";

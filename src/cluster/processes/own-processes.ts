@@ -124,7 +124,13 @@ export function startProcess({ dataDir, plan, attached, masters = Promise.resolv
       signalChild(child, "SIGKILL");
       throw error;
     }
-    confirmRecord(child);
+    // Until its confirmation, a process that needs the API only loads its code, and exits with this one.
+    if (plan.startsBeforeApi) confirmRecord(child);
+    else
+      masters.then(
+        () => confirmRecord(child),
+        () => {},
+      );
   }
   return {
     pid: pid ?? 0,

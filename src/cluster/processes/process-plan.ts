@@ -35,6 +35,6 @@ export interface ProcessPlan {
   /** The message to print when the process is ready. */
   readonly readyMessage: string;
   readonly readyTimeoutMs: number;
-  /** True if the process starts before the API is ready, because its setup is slow. It then waits for the API itself. */
+  /** True if the process begins its slow setup before the API is ready, and waits for the API itself. Others only load until then. */
   readonly startsBeforeApi: boolean;
 }

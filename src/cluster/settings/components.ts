@@ -8,7 +8,7 @@ export interface Component {
   readonly config: readonly string[];
   /** Those that make it run; the others only say how. Default: all. */
   readonly runsFor?: readonly string[];
-  /** It has much to do before it needs the API, and waits for it: it starts beside the masters. */
+  /** It has much to do before it needs the API, so it begins its work while the masters start, and waits for the API itself. */
   readonly startsEarly?: true;
 }
 

@@ -17,16 +17,31 @@ import { createNodeLog } from "../../lib/host/node/index.ts";
 import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.ts";
 import type { OwnNodeArguments } from "./own-node.ts";
 
+interface StartContext {
+  readonly dataDir: string;
+  /** Resolves when the parent has confirmed this process's record. It does so for hollow nodes only when the API is ready. */
+  readonly confirmed: Promise<void> | undefined;
+  readonly ready: () => void;
+  readonly addRoutes: (routes: ControlRoutes) => void;
+}
+
 /** Resolves or calls `ready` when the component works; it goes on until its process is ended. */
-type Start = (args: never, ready: () => void, addRoutes: (routes: ControlRoutes) => void, dataDir: string) => Promise<void>;
+type Start = (args: never, context: StartContext) => Promise<void>;
 
 /** How the components of `COMPONENTS` start that have processes of their own. Each process loads one of them. */
 const STARTS: Readonly<Record<ChildProcessComponent, Start>> = {
-  "hollow nodes": async (args: NodesArguments, ready, addRoutes, dataDir) =>
-    (await import("./index.ts")).runNodes(args, ready, addRoutes, dataDir),
+  "hollow nodes": startHollowNodes,
   "container node": startNode,
 };
 const OWN_NODE_FOLDER = "node";
+
+async function startHollowNodes(args: NodesArguments, { dataDir, confirmed, ready, addRoutes }: StartContext): Promise<void> {
+  // `status` would report a process that does not list its failed nodes.
+  addRoutes({ "GET /nodes": () => [] });
+  const { runNodes } = await import("./index.ts");
+  await confirmed;
+  return runNodes(args, ready, addRoutes, dataDir);
+}
 
 /** The process that makes the namespaces only waits for the one inside: it loads no node. */
 async function startNode(args: OwnNodeArguments): Promise<void> {
@@ -50,14 +65,14 @@ async function run(file: string): Promise<void> {
   keepOwnLogShort(file);
   const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
   // A rootless node runs this program again inside its namespaces. Only the outer process is recorded.
-  if (args.isSupervised && heldNetwork() === undefined) exitUnlessRecorded();
+  const confirmed = args.isSupervised && heldNetwork() === undefined ? exitUnlessRecorded() : undefined;
   const routes: ControlRoutes = { "GET /ping": () => ({ pid: process.pid }) };
   if (args.socket !== undefined) await serveControl(args.socket, routes);
   const dataDir = dirname(dirname(file));
   // Use SIGTERM, as `down` does, so that a node shuts its pods down before it exits.
   watchForDirectoryRemoval(dataDir, () => process.kill(process.pid, "SIGTERM"));
   const ready = (): void => tell({ kind: "ready" });
-  await STARTS[args.component](args as never, ready, (more) => Object.assign(routes, more), dataDir);
+  await STARTS[args.component](args as never, { dataDir, confirmed, ready, addRoutes: (more) => Object.assign(routes, more) });
   ready();
 }
 

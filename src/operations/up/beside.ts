@@ -42,9 +42,9 @@ export class Beside {
     this.#how = how;
   }
 
-  /** Those that wait for the API by themselves start with the masters, and the others when these are ready. */
-  start(which: "early" | "others"): void {
-    for (const plan of this.#missing) if (plan.startsBeforeApi === (which === "early")) this.#begin(plan);
+  /** All processes start with the masters, so that they load meanwhile. */
+  start(): void {
+    for (const plan of this.#missing) this.#begin(plan);
   }
   /** The cluster's components that have no process now. */
   get #missing(): readonly ProcessPlan[] {

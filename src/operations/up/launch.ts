@@ -60,7 +60,7 @@ export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Un
   // A failure is handled below, after the handover.
   ready.catch(() => {});
   try {
-    beside.start("early");
+    beside.start();
     if (ended) await supervisor.listen(() => ended.stop("done"), beside.routes);
     else await supervisor.handOver().then((failure) => failure && report({ kind: "warning", text: failure }));
     unlock();
@@ -73,9 +73,9 @@ export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Un
       await withCommandLock(dataDir, () => (hasLiveMasters(dataDir) ? undefined : killDetachedSupervisor(readClusterFile(dataDir))));
     throw failure;
   }
-  // Meanwhile another command may have stopped a detached cluster, or be starting its components.
-  if (!attached) await withCommandLock(dataDir, () => (hasLiveMasters(dataDir) ? beside.start("others") : started.throwIfAnyExited()));
-  else if (!isOver()) beside.start("others");
+  // Meanwhile another command may have stopped a detached cluster, or its masters may have failed.
+  if (!attached)
+    await withCommandLock(dataDir, () => (hasLiveMasters(dataDir) ? undefined : beside.stop().then(() => started.throwIfAnyExited())));
   const readyMs = performance.now();
   if (!ended?.stopping()) report({ kind: "ready", plan, supervisor, readyMs, context: await contextFor(plan, options) });
   if (!ended) {
