@@ -68,6 +68,8 @@ export interface MasterStatus {
   readonly rotation?: { readonly kind: string; readonly phase: string };
   /** The supervisor could not give this master the shared socket, because the address was in use. */
   readonly lacksSharedSocket?: boolean;
+  /** The connections to the store's client ports, without the one that requested this status. Releases up to 0.10.0 do not report it. */
+  readonly storeConnections?: number;
   /** The master has sent its clients away, because it is about to be stopped or removed. It serves none until it is started again. */
   readonly hasLeft?: boolean;
   /** The member started without a state, and has not opened its client ports yet. */

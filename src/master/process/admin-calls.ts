@@ -4,13 +4,14 @@ import { AdminService } from "../../lib/wire/gen/trimast-admin.ts";
 import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.ts";
 import { putResponseBytes, toPut } from "../../store/etcd/codec/index.ts";
 import { type MemberApi, type StoreMember, TRACE_FETCH_MS_MAX, UpgradeRefused } from "../../store/etcd/member/index.ts";
-import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.ts";
+import { type ClientPort, RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.ts";
 import type { BackupFailed, BackupScheduler } from "../backups/index.ts";
 import type { Departure } from "./departure.ts";
 import { raiseServedKubernetes } from "./kubernetes-release.ts";
 
 export interface AdminDependencies {
   readonly status: () => MasterStatus;
+  readonly clientPorts: readonly ClientPort[];
   /** Exits this master (the control-plane process), so that systemd restarts it. It is undefined if no service manager runs the master. */
   readonly restart: (() => void) | undefined;
   /** Validates the current settings, and rejects if the master would fail to start with them. */
@@ -83,10 +84,10 @@ function listAdminCalls(member: StoreMember, api: MemberApi, deps: AdminDependen
   };
   return [
     {
-      route: { "GET /status": status },
+      route: { "GET /status": () => withConnections(deps, 0) },
       method: unary(
         AdminService.status,
-        asRoot(() => ({ json: JSON.stringify(status()) })),
+        asRoot(() => ({ json: JSON.stringify(withConnections(deps, 1)) })),
       ),
     },
     {
@@ -155,4 +156,10 @@ function decodePut(bytes: Uint8Array): PutRequest {
   } catch {
     throw new RpcError(GRPC.invalidArgument, "the put is not a valid PutRequest");
   }
+}
+
+/** `own` is the number of connections that the request itself uses. */
+function withConnections({ status, clientPorts }: AdminDependencies, own: number): MasterStatus {
+  const open = clientPorts.reduce((sum, port) => sum + port.countConnections(), 0);
+  return { ...status(), storeConnections: Math.max(0, open - own) };
 }

@@ -55,17 +55,18 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
   checkPublishLimits(spec, options.cluster.store);
   const vip = options.cluster.holdFront ? checkVip(options.cluster) : undefined;
   const storeFolder = requireStoreFolder(options.dataDir);
-  const disk = options.faults.brake.disk(await createNodeDisk(storeFolder));
-  const lock = await lockStoreFolder(storeFolder);
   return startOrUnwind(async (disposers) => {
+    // The thread only loads its code until the store is open, so it need not wait for the lock.
+    const thread = disposers.use(startApiThreadIfNeeded(options, spec));
+    faults.clients.api = thread?.injector;
+    const disk = options.faults.brake.disk(await createNodeDisk(storeFolder));
+    const lock = await lockStoreFolder(storeFolder);
     disposers.defer(() => lock.release());
     // A restore may have begun between the first check and the lock.
     throwIfRestoreUnfinished(options.dataDir);
     disposers.use(logExceededLimits(options.log));
     options.locked?.();
     await waitForEphemeralPorts([spec]);
-    const thread = disposers.use(startApiThreadIfNeeded(options, spec));
-    faults.clients.api = thread?.injector;
     return serveMaster(options, spec, { disk, disposers, thread, vip });
   });
 }
@@ -129,7 +130,7 @@ async function serveMaster(options: StartOptions, spec: MasterSpec, resources: S
   const wait = { isWaiting: false };
   const links = disposers.use(new PeerProber(member));
   const watched = { ...components, guard: oldMasterNotifier, front: vipManager, links, isWaiting: () => wait.isWaiting };
-  const admin = createAdmin(options, watched, { storeApi, departure, backups });
+  const admin = createAdmin(options, watched, { storeApi, departure, backups, clientPorts });
   options.opened?.({ member, faults, links, adminRoutes: admin.routes });
   void oldMasterNotifier.runUntilStopped();
   await guard.waitUntilSafeToServe();
@@ -174,7 +175,12 @@ async function serveMaster(options: StartOptions, spec: MasterSpec, resources: S
 function createAdmin(
   options: StartOptions,
   watched: Omit<WatchedMember, "lacksSharedSocket">,
-  { storeApi, departure, backups }: Pick<AdminDependencies, "departure" | "backups"> & { readonly storeApi: MemberApi },
+  {
+    storeApi,
+    departure,
+    backups,
+    clientPorts,
+  }: Pick<AdminDependencies, "departure" | "backups" | "clientPorts"> & { readonly storeApi: MemberApi },
 ): AdminCalls {
   const servesApi = options.cluster.masters.some(({ name, apiUrl }) => name === options.name && apiUrl !== undefined);
   return createAdminCalls(watched.member, storeApi, {
@@ -182,6 +188,7 @@ function createAdmin(
     // Only a service can be restarted remotely, because its service manager starts it again after it exits.
     restart: watched.service === undefined ? undefined : options.restart,
     checkNextStart: options.checkNextStart,
+    clientPorts,
     departure,
     backups,
   });

@@ -1,3 +1,4 @@
+import type { MasterStatus } from "../../cluster/control/index.ts";
 import { checkSafeToStop, pause, pollUntil } from "../../cluster/members/index.ts";
 import { OperationError, type Report, type Warning } from "../base/index.ts";
 import type { StartedProcesses } from "../observe/index.ts";
@@ -55,9 +56,11 @@ interface RestartContext {
 /** Restarts the processes in order. Each is ready again before the next one stops. */
 export async function restartSequentially(processes: readonly Restartable[], context: RestartContext): Promise<void> {
   const { report } = context;
+  let mayHaveLostClients = false;
   for (const target of processes) {
-    if (context.preservesQuorum && target !== processes[0]) await pause(CLIENTS_RETURN_MS);
-    if (context.preservesQuorum) await waitUntilSafeToStop(target.name, context);
+    if (mayHaveLostClients) await pause(CLIENTS_RETURN_MS);
+    // A master that does not respond, or is of an earlier release, reports no number, and may have clients.
+    if (context.preservesQuorum) mayHaveLostClients = (await waitUntilSafeToStop(target.name, context))?.storeConnections !== 0;
     const beganMs = performance.now();
     await target.restart();
     const outcome = await waitUntilReady(target, beganMs, context);
@@ -66,9 +69,13 @@ export async function restartSequentially(processes: readonly Restartable[], con
   }
 }
 
-async function waitUntilSafeToStop(name: string, { dataDir, started, report }: RestartContext): Promise<void> {
+/** Returns the master's last status, or undefined if it did not respond. */
+async function waitUntilSafeToStop(name: string, { dataDir, started, report }: RestartContext): Promise<MasterStatus | undefined> {
+  let status: MasterStatus | undefined;
   const checkStop = async () => {
-    const safety = checkSafeToStop((await observeWholeCluster(dataDir)).members, name);
+    const { members } = await observeWholeCluster(dataDir);
+    status = members.find((member) => member.name === name)?.status;
+    const safety = checkSafeToStop(members, name);
     started.throwIfAnyExited();
     // Returning undefined makes `pollUntil` try again.
     return safety === "notYet" ? undefined : safety;
@@ -79,6 +86,7 @@ async function waitUntilSafeToStop(name: string, { dataDir, started, report }: R
     throw new OperationError("machineNeeded", `${name} was not restarted: the quorum would be lost`, {
       fix: "trimast status shows what to fix first. If a pause in writes is acceptable, restart one master by its name, without --rolling",
     });
+  return status;
 }
 
 async function waitUntilReady({ name, checkProgress }: Restartable, beganMs: number, { started }: RestartContext): Promise<RestartOutcome> {

@@ -1,9 +1,12 @@
 import { cpSync, writeFileSync } from "node:fs";
+import { createConnection } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { readMachineFile, writeMachineFile } from "../../../src/cluster/directory/index.ts";
 import { VERSION } from "../../../src/cluster/settings/index.ts";
 import { assertDefined } from "../../../src/lib/base/index.ts";
+import { observeWholeCluster, StartedProcesses } from "../../../src/operations/observe/index.ts";
+import { restartSequentially } from "../../../src/operations/restart/in-turn.ts";
 import { readServiceProcesses } from "../../../src/operations/service/index.ts";
 import { Workshop } from "../../kit/command-line.ts";
 import { Fleet } from "../../kit/fleet.ts";
@@ -20,6 +23,23 @@ const restarted = (text: string): readonly string[] =>
   text.split("\n").flatMap((line) => / (\w+) restarted, and runs /.exec(line)?.[1] ?? []);
 const MASTERS = { a: "10.86.0.1", b: "10.86.0.2", c: "10.86.0.3" };
 
+/** The restarts are empty, so only a pause can separate them. */
+async function expectPauseForClients(at: Workshop): Promise<void> {
+  const dataDir = join(at.directory, "d");
+  const findM1 = async () => (await observeWholeCluster(dataDir)).members.find(({ name }) => name === "m1");
+  const untilConnections = (count: number) =>
+    until(`m1 has ${count} connections`, async () => (await findM1())?.status?.storeConnections === count);
+  await untilConnections(0);
+  const { hostname, port } = new URL(assertDefined(await findM1(), "m1").clientUrl);
+  const client = createConnection(Number(port), hostname).on("error", () => {});
+  await untilConnections(1);
+  const times: number[] = [];
+  const processes = ["m1", "m2"].map((name) => ({ name, restart: async () => times.push(performance.now()) }));
+  await restartSequentially(processes, { dataDir, preservesQuorum: true, started: new StartedProcesses(dataDir), report: () => {} });
+  client.destroy();
+  expect((times[1] ?? 0) - (times[0] ?? 0)).toBeGreaterThan(1_900);
+}
+
 function up(): void {
   test("a master that is down comes first, and no other stops before it is back", async () => {
     const at = new Workshop();
@@ -28,6 +48,7 @@ function up(): void {
     const pids = () => at.clusterFile("d").masters.map(({ pid }) => pid);
     await done("up", "--detach", "--masters", "3", "--roles", "store", "--ports", "auto");
     await until("it takes a write", () => done("kv", "put", "a", "1"));
+    await expectPauseForClients(at);
     await done("kill", "m3");
     const before = pids();
     await expect(done("restart", "--rolling", "m1")).rejects.toThrow("TE1003 m1 was not restarted: the quorum would be lost");
