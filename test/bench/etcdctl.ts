@@ -36,7 +36,7 @@ async function measure(command: readonly string[], file: string): Promise<Run> {
   return { ms, cpuMs: (Number(user) + Number(system)) * 1_000, peakMib: Number(peakKib) / 1_024, digest };
 }
 
-/** Half of `--keys` are written. */
+/** Half of `--keys` are written. With `--previous`, the last rows have that release of Trimast as their peer. */
 export async function etcdctlBench(options: BenchOptions): Promise<Row[]> {
   const { peers } = options;
   if (peers === undefined || !existsSync(join(peers, "etcdctl"))) throw new Error("--peers must name a folder with etcd and etcdctl");
@@ -57,12 +57,11 @@ export async function etcdctlBench(options: BenchOptions): Promise<Row[]> {
     options.progress(`writing ${keys} keys of ${VALUE_BYTES} B`);
     await fillKeys(member, keys, VALUE_BYTES);
     const flags = [`--endpoints=${member.endpoint}`, `--command-timeout=${COMMAND_MS_MAX}ms`];
-    const rows: Row[] = [];
-    for (const [name, args] of Object.entries(commands)) {
+    const compare = async (name: string, sides: typeof programs, args: readonly string[]): Promise<Row[]> => {
       const run = (program: readonly string[]) => measure([...program, ...flags, ...args], join(folder, "output"));
       // The first run is not counted.
-      await alternate(programs, 1, run);
-      const { ours, peer } = await alternate(programs, options.pairs, run);
+      await alternate(sides, 1, run);
+      const { ours, peer } = await alternate(sides, options.pairs, run);
       if (new Set([...ours, ...peer].map(({ digest }) => digest)).size > 1) throw new Error(`${name}: the outputs differ`);
       const row = (title: string, unit: string, key: Exclude<keyof Run, "digest">): Row => ({
         name: title,
@@ -72,7 +71,13 @@ export async function etcdctlBench(options: BenchOptions): Promise<Row[]> {
         // GNU time rounds a CPU time below 10 ms to zero, which gives no ratio.
         peer: peer.every((one) => one[key] > 0) ? peer.map((one) => one[key]) : [],
       });
-      rows.push(row(name, "ms", "ms"), row("- CPU time of the client", "ms", "cpuMs"), row("- its peak memory", "MiB", "peakMib"));
+      return [row(name, "ms", "ms"), row("- CPU time of the client", "ms", "cpuMs"), row("- its peak memory", "MiB", "peakMib")];
+    };
+    const rows: Row[] = [];
+    for (const [name, args] of Object.entries(commands)) rows.push(...(await compare(name, programs, args)));
+    if (options.previous !== undefined) {
+      const releases = { ours: programs.ours, peer: [process.execPath, resolve(options.previous, "dist/trimast.js"), "etcdctl"] };
+      rows.push(...(await compare("get one key, beside the earlier release", releases, commands["get one key"])));
     }
     return rows;
   } finally {
