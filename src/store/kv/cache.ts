@@ -8,6 +8,7 @@ import { readRange, type Snapshot, toText, withPrefix } from "./keys.ts";
 import { CACHE_CHECKS_PER_STALE_TIME, RETRY_PAUSE_MS } from "./limits.ts";
 import { AbortScope, sleep } from "./scope.ts";
 import type { Session } from "./session.ts";
+import { SortedEntries } from "./sorted-entries.ts";
 import type { Change, Entry, KvCache } from "./types.ts";
 import { followChanges } from "./watch.ts";
 
@@ -21,12 +22,12 @@ class PrefixCache implements KvCache {
   readonly #range: KeyRange;
   readonly #scope: AbortScope;
   readonly #staleAfterMs: number;
-  readonly #entries = new Map<string, Entry>();
-  #sorted: readonly Entry[] | undefined;
+  #entries = new SortedEntries([]);
   #revision = 0;
   /** The copy has every write that had ended by this time. */
   #confirmedMs: number;
   #nextChange = Promise.withResolvers<void>();
+  #runningCheck: Promise<void> | undefined;
 
   constructor(session: Session, prefix: Bytes, staleAfterMs: number, snapshot: Snapshot, readMs: number) {
     this.#session = session;
@@ -54,8 +55,7 @@ class PrefixCache implements KvCache {
     return this.#entries.get(name);
   }
   list(): readonly Entry[] {
-    this.#sorted ??= Object.freeze([...this.#entries.values()].sort((a, b) => Buffer.compare(a.keyBytes, b.keyBytes)));
-    return this.#sorted;
+    return this.#entries.list();
   }
   async waitFor(revision: unknown, options?: unknown): Promise<void> {
     const target = readRevision(revision, "waitFor: revision");
@@ -71,17 +71,14 @@ class PrefixCache implements KvCache {
 
   #apply(changes: readonly Change[]): void {
     const known = this.#revision;
-    // `#reach` may have found that these changes cancel each other out.
+    // `#checkUnchanged` may have found that these changes cancel each other out.
     for (const change of changes.filter(({ revision }) => revision > known)) {
-      if (change.type === "reset") {
-        this.#entries.clear();
-        for (const entry of change.entries) this.#entries.set(latin1(entry.keyBytes), entry);
-      } else if (change.type === "put") {
+      if (change.type === "reset") this.#entries = new SortedEntries(change.entries);
+      else if (change.type === "put") {
         const { type: _type, endsRevision: _endsRevision, ...entry } = change;
-        this.#entries.set(latin1(entry.keyBytes), entry);
-      } else this.#entries.delete(latin1(change.keyBytes));
+        this.#entries.set(entry);
+      } else this.#entries.delete(change.keyBytes);
       this.#revision = change.revision;
-      this.#sorted = undefined;
     }
     this.#nextChange.resolve();
     this.#nextChange = Promise.withResolvers();
@@ -104,23 +101,33 @@ class PrefixCache implements KvCache {
     }
   }
 
-  /**
-   * A watch says nothing about revisions that change other keys. So the store is asked whether the prefix is unchanged: it is if no key
-   * is newer than the copy, and none is missing. A requested progress notification would be cheaper, but etcd before 3.5.13 sends it too early.
-   */
   async #reach(target: number, signal: AbortSignal): Promise<void> {
     while (this.#revision < target) {
-      const [known, changed] = [this.#revision, this.#nextChange.promise];
-      const { header, kvs, count } = await this.#send(
-        rangeRequest({ ...this.#range, minModRevision: known + 1, keysOnly: true, limit: 1 }),
-        signal,
-      );
-      if (this.#revision === known && kvs.length === 0 && count === this.#entries.size) this.#revision = Math.max(known, header.revision);
+      const changed = this.#nextChange.promise;
+      // Each check makes the store scan the prefix, so concurrent callers share one.
+      const isShared = this.#runningCheck !== undefined;
+      this.#runningCheck ??= this.#checkUnchanged().finally(() => {
+        this.#runningCheck = undefined;
+      });
+      await unlessAborted(this.#runningCheck, signal);
+      // A shared check may have been sent before the target was written, so its failure is no reason to pause.
+      if (isShared) continue;
       if (this.#revision >= target) return;
       const waiting = new AbortScope(signal).abortAfter(this.#session.clock, RETRY_PAUSE_MS, () => undefined);
       await unlessAborted(changed, waiting.signal).catch(() => {});
       waiting.detach();
     }
+  }
+
+  /**
+   * A watch says nothing about revisions that change other keys. So the store is asked whether the prefix is unchanged: it is if no key
+   * is newer than the copy, and none is missing. A requested progress notification would be cheaper, but etcd before 3.5.13 sends it too early.
+   */
+  async #checkUnchanged(): Promise<void> {
+    const known = this.#revision;
+    const request = rangeRequest({ ...this.#range, minModRevision: known + 1, keysOnly: true, limit: 1 });
+    const { header, kvs, count } = await this.#send(request, this.#scope.signal);
+    if (this.#revision === known && kvs.length === 0 && count === this.#entries.size) this.#revision = Math.max(known, header.revision);
   }
 
   #send(request: ReturnType<typeof rangeRequest>, signal: AbortSignal) {

@@ -48,3 +48,5 @@ export const CLOSE_MS_MAX = 2_000;
 export const CACHE_STALE_MS = 10_000;
 export const CACHE_STALE_MS_MIN = 100;
 export const CACHE_CHECKS_PER_STALE_TIME = 4;
+/** A cache moves this many changed keys into its sorted list one by one. After more changes it sorts all keys again. */
+export const CACHE_UNSORTED_KEYS_MAX = 200;

@@ -4,6 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import * as library from "../../../src/library/entries/kv.ts";
 import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.ts";
 import { asUnsent, EtcdError, GRPC, RemoteError, UnproposedTimeout } from "../../../src/store/etcd/api/index.ts";
+import { CACHE_UNSORTED_KEYS_MAX } from "../../../src/store/kv/limits.ts";
 import { folderFor } from "../../kit/folder.ts";
 import { freePorts } from "../../kit/ports.ts";
 import { until } from "../../kit/until.ts";
@@ -40,6 +41,47 @@ test.each([
   await until("the cache is stale", () => cache.isStale);
   expect(cache.revision).toBe(cache.get("a/1")?.revision);
   await link.kv.close();
+});
+
+test("callers that wait for a cache at once share its scans of the prefix", async () => {
+  await using kv = await open();
+  const link = new FaultyLink(kv.api);
+  using cache = await link.kv.cache("a/");
+  const response = Promise.withResolvers<void>();
+  let scans = 0;
+  link.after.set("range", () => {
+    scans++;
+    return response.promise;
+  });
+  const abort = new AbortController();
+  const first = cache.waitFor(await kv.put("b", "1"), { signal: abort.signal });
+  await until("the store has scanned the prefix", () => scans === 1);
+  const revision = await kv.put("b", "2");
+  const others = Array.from({ length: 20 }, () => cache.waitFor(revision));
+  abort.abort(new Error("no longer needed"));
+  await expect(first).rejects.toThrow("no longer needed");
+  response.resolve();
+  await Promise.all(others);
+  expect([cache.revision, scans]).toEqual([revision, 2]);
+  await link.kv.close();
+});
+
+test("a cache lists what the store lists, after few changes and after many", async () => {
+  await using kv = await open();
+  using cache = await kv.cache("a/");
+  let step = 0;
+  for (const changes of [30, 1, 1, 2, 50, 3, 2 * CACHE_UNSORTED_KEYS_MAX, 1, 100, 1]) {
+    const before = cache.list();
+    const copy = [...before];
+    for (const end = step + changes; step < end; step++) {
+      const key = Buffer.from([...Buffer.from("a/"), (step * 37) % 251]);
+      await (step % 3 === 2 ? kv.delete(before[step % before.length]?.keyBytes ?? key) : kv.put(key, String(step)));
+    }
+    await cache.waitFor(await kv.put("b", ""));
+    const show = ({ keyBytes, text }: library.Entry) => [Buffer.from(keyBytes).toString("hex"), text];
+    expect(cache.list().map(show)).toEqual((await kv.list("a/")).map(show));
+    expect(before).toEqual(copy);
+  }
 });
 
 describe("updates of one key through one handle", () => {
