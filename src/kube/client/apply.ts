@@ -1,4 +1,4 @@
-import { isRecord } from "../../lib/base/index.ts";
+import { isRecord, listKey } from "../../lib/base/index.ts";
 import { pause } from "../../lib/host/index.ts";
 import { type ApiObject, RESOURCES, type Resource } from "../api/index.ts";
 import { apiVersionOf, encodeJson, failure, StatusError } from "../meta/index.ts";
@@ -28,9 +28,11 @@ export async function applyAll(client: RestClient, input: unknown, options: Appl
   if (namespace) for (const manifest of manifests) throwIfInOtherNamespace(manifest, namespace);
 
   const applied: ApiObject[] = [];
+  // Each kind is looked up once, because discovery takes a request.
+  const resources = new Map<string, Promise<Resource | undefined>>();
   for (const manifest of manifests) {
     const { apiVersion, kind, metadata } = manifest;
-    const resource = await findResource(client, manifest, options.signal);
+    const resource = await resources.getOrInsertComputed(listKey([apiVersion, kind]), () => findResource(client, manifest, options.signal));
     if (resource === undefined)
       throw failure(
         "NotFound",

@@ -10,7 +10,7 @@ import { type Transport, TransportError, type TransportRequest, type TransportRe
 export function http1Transport(options: HttpsOptions): Transport {
   const base = new URL(options.server);
   const secure = base.protocol === "https:";
-  const tls = tlsOf(options);
+  const tls = secure ? tlsOf(options) : {};
   const agentOf = (more: { keepAlive: boolean; maxSockets?: number }): HttpAgent =>
     secure ? withProxy(new HttpsAgent({ ...more, ...tls }), options) : withProxy(new HttpAgent(more), options);
   const agents = { calls: agentOf({ keepAlive: true, maxSockets: SOCKETS_MAX }), streams: agentOf({ keepAlive: false }) };

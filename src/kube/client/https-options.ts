@@ -28,7 +28,8 @@ export interface HttpsOptions {
 }
 
 export const tlsOf = (options: HttpsOptions) => ({
-  ...clientTrustOptions(options),
+  // Without verification the machine's CAs are not used, and loading them would delay the first request.
+  ...(options.insecureSkipTlsVerify === true && options.ca === undefined ? { ca: [] } : clientTrustOptions(options)),
   ...(options.cert === undefined ? {} : { cert: options.cert }),
   ...(options.key === undefined ? {} : { key: options.key }),
   ...serverNameOptions(options.tlsServerName || parseHostAndPort(new URL(options.server)).host),

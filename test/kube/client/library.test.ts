@@ -2,7 +2,7 @@
 // Tier change: it is too slow for the quick tier.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, expectTypeOf, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, expectTypeOf, test, vi } from "vitest";
 import {
   type ApiObject,
   type ConfigMap,
@@ -11,6 +11,7 @@ import {
   defineResource,
   definitionOf,
   findCluster,
+  httpsTransport,
   type Input,
   isConflict,
   isNotFound,
@@ -19,7 +20,7 @@ import {
   type PodSpec,
   RESOURCES,
   type ResourceClient,
-  type RestClient,
+  RestClient,
   type Sendable,
   StatusError,
 } from "../../../src/library/entries/client.ts";
@@ -133,6 +134,15 @@ describe("against a cluster", () => {
     expect((await client.resource(gateways, "default").get("g")).spec.port).toBe(80);
   });
 
+  test("apply looks up each custom kind once", async () => {
+    const kinds = ["Bolt", "Nut"];
+    await client.apply(kinds.map((kind) => definitionOf(defineResource({ group: "parts.example.com", version: "v1", kind }))));
+    using requests = vi.spyOn(client, "json");
+    const parts = [...kinds, ...kinds].map((kind, i) => ({ apiVersion: "parts.example.com/v1", kind, metadata: { name: `p${i}` } }));
+    expect((await client.apply(parts)).map(({ kind }) => kind)).toEqual([...kinds, ...kinds]);
+    expect(requests.mock.calls.filter(([{ method }]) => method === "GET")).toHaveLength(kinds.length);
+  });
+
   test("apply respects other managers unless forced", async () => {
     await client.apply(map("shared", { data: { a: "1" } }), { fieldManager: "other" });
     await expect(client.apply(map("shared", { data: { a: "2" } }))).rejects.toSatisfy(isConflict);
@@ -150,6 +160,16 @@ describe("against a cluster", () => {
   ])("apply refuses: %s", async (message, input, options) => {
     await expect(client.apply(input as string, options)).rejects.toThrow(message);
     await expect(client.resource(RESOURCES.configMaps, "default").get("never")).rejects.toSatisfy(isNotFound);
+  });
+
+  test("a client without a CA reaches it only if it skips verification", async () => {
+    const { server } = await cluster.https();
+    const readVersion = async (insecureSkipTlsVerify: boolean) => {
+      using remote = new RestClient({ transport: httpsTransport({ server, insecureSkipTlsVerify }), userAgent: "test" });
+      return await remote.json({ method: "GET", path: "/version" });
+    };
+    await expect(readVersion(true)).resolves.toHaveProperty("gitVersion");
+    await expect(readVersion(false)).rejects.toThrow("certificate");
   });
 
   test("connectCluster reaches it by a kubeconfig", async () => {
