@@ -16,6 +16,7 @@ class Server {
   probes = 0;
   fromMs = 0;
   hasLeader = true;
+  role: { term: number; isLeader: boolean } | undefined;
   constructor(name: string) {
     this.name = name;
   }
@@ -31,7 +32,12 @@ function world(...names: readonly string[]) {
     server.probes++;
     return new Promise<boolean>((resolve) => server.later(() => resolve(server.hasLeader)));
   };
-  const endpoints = new Endpoints(names, { clock, probe, open: (url) => servers[names.indexOf(url)] as Server });
+  const endpoints = new Endpoints(names, {
+    clock,
+    probe,
+    readRole: async (server) => server.role,
+    open: (url) => servers[names.indexOf(url)] as Server,
+  });
   const call = (what: "read" | "write", leftMs?: number): Outcome<string>[] => {
     const outcomes: Outcome<string>[] = [];
     const send = (server: Server, done: (outcome: Outcome<string>) => void) => {
@@ -124,3 +130,34 @@ test.each([0, 150, 300, 450, 550])(
     }
   },
 );
+
+/** Returns the outcome of a write to the endpoint `a`, which stalls for 600 ms while the others pass their probes after 330 ms. */
+async function stallFirstEndpoint({ wasLeader, laterTerm }: { wasLeader: boolean; laterTerm: number }) {
+  const { servers, call } = world("a", "b", "c");
+  servers[0].role = { term: 1, isLeader: wasLeader };
+  call("write");
+  await vi.advanceTimersByTimeAsync(50);
+  for (const server of servers) server.fromMs = clock.monotonicMs() + (server.name === "a" ? 600 : 330);
+  for (const server of servers.slice(1)) server.role = { term: laterTerm, isLeader: false };
+  const write = call("write");
+  await vi.advanceTimersByTimeAsync(340);
+  const [early, next] = [[...write], call("write")];
+  await vi.advanceTimersByTimeAsync(PROMISE_MS);
+  return { early, outcomes: [...write, ...next], sent: servers.map(({ calls }) => calls.length) };
+}
+
+test("a silent leader is left as soon as another endpoint serves in a later term, and its write is not sent again", async () => {
+  const unknown = { error: new EtcdError("timeoutConnectionLost") };
+  expect(await stallFirstEndpoint({ wasLeader: true, laterTerm: 2 })).toEqual({
+    early: [unknown],
+    outcomes: [unknown, { response: "b" }],
+    sent: [2, 1, 0],
+  });
+});
+
+test.each([
+  ["a leader that keeps its term", { wasLeader: true, laterTerm: 1 }],
+  ["a follower during an election", { wasLeader: false, laterTerm: 2 }],
+])("a short stall of %s fails no write", async (_name, stall) => {
+  expect(await stallFirstEndpoint(stall)).toEqual({ early: [], outcomes: [{ response: "a" }, { response: "a" }], sent: [3, 0, 0] });
+});

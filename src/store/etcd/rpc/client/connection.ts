@@ -1,12 +1,12 @@
 import * as grpc from "@grpc/grpc-js";
 import { asBuffer, utf8, withoutStackTraces } from "../../../../lib/base/index.ts";
 import type { Clock, Timer } from "../../../../lib/host/index.ts";
-import { type AuthenticateResponse, AuthService, KVService } from "../../../../lib/wire/gen/etcd-rpc.ts";
+import { type AuthenticateResponse, AuthService, KVService, MaintenanceService } from "../../../../lib/wire/gen/etcd-rpc.ts";
 import { Reader as ReaderClass } from "../../../../lib/wire/index.ts";
 import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.ts";
 import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.ts";
 import { type ChannelOptions, createGrpcClient, failureMessage } from "./channel.ts";
-import { Endpoints } from "./endpoints.ts";
+import { Endpoints, type Role } from "./endpoints.ts";
 import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.ts";
 import { deferred, isStaleLogin, Login } from "./login.ts";
 import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.ts";
@@ -55,7 +55,12 @@ export class Connection implements Calls {
       this.#login = new Login(options.user, async (context, user) => (await this.authenticate(context, user)).token);
     }
     const open = (url: string): grpc.Client => createGrpcClient(url, options);
-    this.#endpoints = new Endpoints(options.endpoints, { clock: CLOCK, open, probe: (client) => this.#probe(client) });
+    this.#endpoints = new Endpoints(options.endpoints, {
+      clock: CLOCK,
+      open,
+      probe: (client) => this.#probe(client),
+      readRole: (client) => this.#readRole(client),
+    });
   }
 
   get isClosed(): boolean {
@@ -149,10 +154,26 @@ export class Connection implements Calls {
   /** A linearizable read succeeds only on a member that has a quorum and applies entries. An unhealthy Trimast member refuses it immediately. */
   #probe(client: grpc.Client): Promise<boolean> {
     const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + PROBE_TIMEOUT_MS };
-    return new Promise((resolve) => {
-      const call = this.#once(client, { method: KVService.range, context, request: PROBE }, (outcome) => {
+    return this.#callUnowned(client, { method: KVService.range, context, request: PROBE }).then(
+      () => true,
+      (error: unknown) => !isUnfit(error),
+    );
+  }
+
+  #readRole(client: grpc.Client): Promise<Role | undefined> {
+    const readStatus = (context: CallContext) => this.#callUnowned(client, { method: MaintenanceService.status, context, request: {} });
+    return this.asSomebody({ deadlineMonotonicMs: this.#nowMs() + PROBE_TIMEOUT_MS }, readStatus).then(
+      ({ header, leader, raftTerm }) => ({ term: raftTerm, isLeader: leader === header?.memberId }),
+      () => undefined,
+    );
+  }
+
+  #callUnowned<Q, A>(client: grpc.Client, request: Request<Q, A>): Promise<A> {
+    return new Promise((resolve, reject) => {
+      const call = this.#once(client, request, (outcome) => {
         this.#unownedCalls.delete(call);
-        resolve("response" in outcome || !isUnfit(outcome.error));
+        if ("response" in outcome) resolve(outcome.response);
+        else reject(outcome.error);
       });
       this.#unownedCalls.add(call);
     });

@@ -1,19 +1,29 @@
 import type { Clock, Timer } from "../../../../lib/host/index.ts";
 import {
   FAILOVER_GRACE_MS,
+  LEADER_PROBING_MS,
+  LEADER_SILENT_MS,
   PROBE_EVERY_MS,
   PROBE_RESULT_TTL_MS,
   PROBE_RETRY_MS,
   PROBE_TICK_MS,
+  ROLE_EVERY_MS,
   SUSPECT_AFTER_MS,
   WRITE_DELAY_MS_MAX,
 } from "./limits.ts";
+
+export interface Role {
+  readonly term: number;
+  readonly isLeader: boolean;
+}
 
 export interface EndpointsOptions<Channel> {
   readonly clock: Pick<Clock, "after" | "monotonicMs">;
   readonly open: (url: string) => Channel;
   /** Whether the endpoint can serve a linearizable read. Never rejects. */
   readonly probe: (channel: Channel) => Promise<boolean>;
+  /** Resolves with undefined if the role cannot be read. Never rejects. */
+  readonly readRole: (channel: Channel) => Promise<Role | undefined>;
 }
 
 export interface Endpoint<Channel> {
@@ -26,6 +36,10 @@ interface TrackedEndpoint<Channel> extends Endpoint<Channel> {
   readonly failoverCallbacks: Set<() => void>;
   probingSinceMs: number | undefined;
   lastProbe: { readonly isHealthy: boolean; readonly atMs: number } | undefined;
+  role: Role | undefined;
+  roleRequestedMs: number;
+  /** True if this endpoint fell silent as the leader, and another one serves in a later term. It ends with the pending probe. */
+  isReplaced: boolean;
 }
 
 const hasOpenCalls = ({ failoverCallbacks }: TrackedEndpoint<unknown>): boolean => failoverCallbacks.size > 0;
@@ -35,6 +49,7 @@ const hasOpenCalls = ({ failoverCallbacks }: TrackedEndpoint<unknown>): boolean 
  *
  * While the client has calls, it probes the endpoints that they use. An endpoint becomes suspect if its probe fails or is overdue. All
  * endpoints are then probed, and the client fails over to the first that passes. There is thus no failover if no endpoint has a quorum.
+ * A leader is left sooner, because a later term at another endpoint proves that it was not merely slow.
  * This class sends no probes while the client is idle, or has a single endpoint.
  */
 export class Endpoints<Channel extends { close(): void }> {
@@ -94,9 +109,15 @@ export class Endpoints<Channel extends { close(): void }> {
     this.#current = healthy ?? others[0] ?? this.#current;
   }
 
-  /** True if the endpoint failed its last probe, or its pending probe is overdue. */
+  /** True if the endpoint failed its last probe, its pending probe is overdue, or it is a leader that was replaced. */
   isSuspect(endpoint: Endpoint<Channel>): boolean {
-    return (endpoint as TrackedEndpoint<Channel>).lastProbe?.isHealthy === false || this.pendingProbeMs(endpoint) >= SUSPECT_AFTER_MS;
+    const { lastProbe, isReplaced } = endpoint as TrackedEndpoint<Channel>;
+    return isReplaced || lastProbe?.isHealthy === false || this.pendingProbeMs(endpoint) >= SUSPECT_AFTER_MS;
+  }
+
+  /** True if the endpoint fell silent as the leader, and the other members have elected a new one. */
+  isReplaced(endpoint: Endpoint<Channel>): boolean {
+    return (endpoint as TrackedEndpoint<Channel>).isReplaced;
   }
 
   /** Returns how long the endpoint's probe has been pending. */
@@ -127,7 +148,16 @@ export class Endpoints<Channel extends { close(): void }> {
   }
 
   #open(url: string): TrackedEndpoint<Channel> {
-    return { url, channel: this.#options.open(url), failoverCallbacks: new Set(), probingSinceMs: undefined, lastProbe: undefined };
+    return {
+      url,
+      channel: this.#options.open(url),
+      failoverCallbacks: new Set(),
+      probingSinceMs: undefined,
+      lastProbe: undefined,
+      role: undefined,
+      roleRequestedMs: Number.NEGATIVE_INFINITY,
+      isReplaced: false,
+    };
   }
 
   #nowMs(): number {
@@ -172,11 +202,17 @@ export class Endpoints<Channel extends { close(): void }> {
     return this.#all.filter((tracked) => tracked === this.#current || hasOpenCalls(tracked));
   }
 
+  #isSilentLeader(tracked: TrackedEndpoint<Channel>): boolean {
+    return tracked.role?.isLeader === true && this.pendingProbeMs(tracked) >= LEADER_SILENT_MS;
+  }
+
   #sendDueProbes(): void {
     const inUse = this.#inUse();
-    const needsAlternative = inUse.some((tracked) => this.isSuspect(tracked));
+    const needsAlternative = inUse.some((tracked) => this.isSuspect(tracked) || this.#isSilentLeader(tracked));
     const targets = needsAlternative ? this.#all : inUse;
-    const intervalMs = needsAlternative ? PROBE_RETRY_MS : PROBE_EVERY_MS;
+    const isCallingLeader = this.#current.role?.isLeader === true && this.#nowMs() - this.#lastUsedMs < LEADER_PROBING_MS;
+    const usualIntervalMs = isCallingLeader ? PROBE_TICK_MS / 2 : PROBE_EVERY_MS;
+    const intervalMs = needsAlternative ? PROBE_RETRY_MS : usualIntervalMs;
     for (const tracked of targets) {
       const isProbing = tracked.probingSinceMs !== undefined;
       const isDue = tracked.lastProbe === undefined || this.#nowMs() - tracked.lastProbe.atMs >= intervalMs;
@@ -188,12 +224,27 @@ export class Endpoints<Channel extends { close(): void }> {
     tracked.probingSinceMs = this.#nowMs();
     const isHealthy = await this.#options.probe(tracked.channel);
     tracked.probingSinceMs = undefined;
+    tracked.isReplaced = false;
     tracked.lastProbe = { isHealthy, atMs: this.#nowMs() };
     if (this.#isClosed) return;
 
     if (isHealthy) this.#replaceSuspectsWith(tracked);
     else this.#sendDueProbes();
     this.#releaseHeldWrites();
+    if (isHealthy) await this.#updateRole(tracked);
+  }
+
+  /** Reads the role of an endpoint that has just passed a probe, and leaves a silent leader of an earlier term. */
+  async #updateRole(healthy: TrackedEndpoint<Channel>): Promise<void> {
+    const silentLeaders = () => this.#inUse().filter((tracked) => this.#isSilentLeader(tracked));
+    if (this.#nowMs() - healthy.roleRequestedMs < ROLE_EVERY_MS && silentLeaders().length === 0) return;
+    healthy.roleRequestedMs = this.#nowMs();
+    healthy.role = await this.#options.readRole(healthy.channel);
+    const term = healthy.role?.term ?? 0;
+    for (const leader of silentLeaders().filter(({ role }) => role !== undefined && role.term < term)) {
+      leader.isReplaced = true;
+      this.#failOver(leader, healthy);
+    }
   }
 
   /** A suspect whose probe is merely overdue first gets a grace period in which to respond. */

@@ -1,6 +1,6 @@
 // Timing of the etcd client's failover. With several endpoints, the client probes the current one with a linearizable read. It switches
-// endpoints if that probe fails and a probe of another endpoint succeeds. With these values a failover takes about 2 s, unless it has
-// to wait for an election.
+// endpoints if that probe fails and a probe of another endpoint succeeds. With these values, the client leaves a silent follower after about
+// 1.5 s, and a silent leader as soon as the other members have replaced it.
 
 /** Probe interval for an endpoint that has open calls or streams. */
 export const PROBE_EVERY_MS = 500;
@@ -11,6 +11,12 @@ export const PROBE_RETRY_MS = 200;
 export const PROBE_TICK_MS = 100;
 /** An endpoint becomes suspect if a probe gets no response for this long. */
 export const SUSPECT_AFTER_MS = 750;
+/** The leader is probed at every tick for this long after a call has begun. */
+export const LEADER_PROBING_MS = 200;
+/** If a probe of the leader gets no response for this long, the client checks whether the other members have elected a new one. */
+export const LEADER_SILENT_MS = 180;
+/** How often the client reads the role of the endpoint in use. */
+export const ROLE_EVERY_MS = 1_000;
 /** Deadline of a probe. It must outlast a round trip over the slowest link that still works. */
 export const PROBE_TIMEOUT_MS = 10_000;
 /**

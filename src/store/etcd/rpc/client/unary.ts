@@ -141,8 +141,9 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
     return attemptNumber < this.#attempts;
   }
 
-  /** The wait is shorter if the endpoint has already left its health probe unanswered for a long time. */
+  /** The wait is shorter if the endpoint has already left its health probe unanswered for a long time. A replaced leader gets none. */
   #waitAfterFailoverMs(endpoint: Endpoint<Channel>): number {
+    if (this.#options.endpoints.isReplaced(endpoint)) return 0;
     const probeTimeLeftMs = UNANSWERED_PROBE_MS_MAX - this.#options.endpoints.pendingProbeMs(endpoint);
     return Math.max(0, Math.min(WAIT_AFTER_FAILOVER_MS, probeTimeLeftMs));
   }
