@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { WatchResponse } from "../../../src/store/etcd/api/index.ts";
 import { EventBatcher } from "../../../src/store/etcd/rpc/event-batcher.ts";
-import { BATCHED_BYTES_MAX, BATCHED_TOTAL_BYTES_MAX } from "../../../src/store/etcd/rpc/limits.ts";
+import { BATCHED_BYTES_MAX, BATCHED_TOTAL_BYTES_MAX, BATCHED_WAIT_MS_MAX } from "../../../src/store/etcd/rpc/limits.ts";
 
 const idsOf = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => BigInt(from + at));
 const at = (revision: number, bytes = 1) =>
@@ -23,6 +23,20 @@ test("many watchers get the revisions of a turn in one response, without a furth
   for (const revision of [2, 3]) for (const ids of groups) batcher.add(at(revision), ids);
   await setImmediate();
   expect(sent).toEqual(groups.map((ids) => ({ ids, header: 3, revisions: [2, 3] })));
+});
+
+test("a quiet stream's event leaves at once, and those that follow closely leave together", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { sent, batcher } = recording();
+  const deliver = async (revision: number) => {
+    batcher.add(at(revision), idsOf(0, 1_000));
+    await setImmediate();
+    return sent.flatMap(({ revisions }) => revisions.join());
+  };
+  expect([await deliver(2), await deliver(3), await deliver(4)]).toEqual([["2"], ["2"], ["2"]]);
+  vi.advanceTimersByTime(2 * BATCHED_WAIT_MS_MAX);
+  expect(await deliver(5)).toEqual(["2", "3,4", "5"]);
 });
 
 test("a single watcher does not wait, and nor do more bytes than the limit", () => {

@@ -1,5 +1,12 @@
 import type { WatchResponse } from "../api/index.ts";
-import { BATCHED_BYTES_MAX, BATCHED_EVENT_OVERHEAD_BYTES, BATCHED_TOTAL_BYTES_MAX, BATCHED_WATCHERS_MIN } from "./limits.ts";
+import {
+  BATCHED_BYTES_MAX,
+  BATCHED_EVENT_OVERHEAD_BYTES,
+  BATCHED_TOTAL_BYTES_MAX,
+  BATCHED_WAIT_MS_MAX,
+  BATCHED_WAIT_MS_PER_WATCHER,
+  BATCHED_WATCHERS_MIN,
+} from "./limits.ts";
 
 type Send = (response: WatchResponse, ids: readonly bigint[]) => void;
 interface Group {
@@ -11,8 +18,11 @@ interface Group {
 let totalBytes = 0;
 
 /**
- * Joins the revisions of one turn into one response for each watcher, where many watchers of a stream get the same events. etcd does so
- * too once a stream's buffer is full, and a client spends far more on a response than on an event.
+ * Joins revisions into one response for each watcher, where many watchers of a stream get the same events. etcd does so too once a
+ * stream's buffer is full, and a client spends far more on a response than on an event.
+ *
+ * A quiet stream's events leave at the end of their turn. Those that follow closely wait for about as long as the client needs for the
+ * previous responses.
  */
 export class EventBatcher {
   readonly #send: Send;
@@ -20,6 +30,8 @@ export class EventBatcher {
   #groups: Group[] = [];
   #revision = 0;
   #bytes = 0;
+  #busyUntilMs = 0;
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(send: Send) {
     this.#send = send;
@@ -45,14 +57,23 @@ export class EventBatcher {
     this.#groups = [];
     totalBytes -= this.#bytes;
     this.#bytes = 0;
+    clearTimeout(this.#timer);
+    const watchers = groups.reduce((sum, { ids }) => sum + ids.length, 0);
+    this.#busyUntilMs = performance.now() + Math.min(BATCHED_WAIT_MS_MAX, watchers * BATCHED_WAIT_MS_PER_WATCHER);
     for (const { response, ids } of groups) this.#send(response, ids);
   };
 
   #begin(response: WatchResponse, ids: readonly bigint[]): void {
     if (response.header.revision !== this.#revision) this.flush();
-    if (this.#groups.length === 0) process.nextTick(this.flush);
+    if (this.#groups.length === 0) this.#scheduleFlush();
     this.#revision = response.header.revision;
     this.#groups.push({ response, ids });
+  }
+
+  #scheduleFlush(): void {
+    const waitMs = this.#busyUntilMs - performance.now();
+    if (waitMs > 0) this.#timer = setTimeout(this.flush, waitMs);
+    else process.nextTick(this.flush);
   }
 }
 

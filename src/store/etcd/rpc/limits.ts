@@ -43,6 +43,9 @@ export const WATCHER_OVERHEAD_BYTES = 512;
 export const BATCHED_WATCHERS_MIN = 8;
 export const BATCHED_BYTES_MAX = 256 * 1024;
 export const BATCHED_EVENT_OVERHEAD_BYTES = 16;
+/** After such events have left, the stream's next ones wait this long for each watcher that got them, up to the maximum. */
+export const BATCHED_WAIT_MS_PER_WATCHER = 0.2;
+export const BATCHED_WAIT_MS_MAX = 20;
 /** All streams of a thread together may hold back this many bytes of events. */
 export const BATCHED_TOTAL_BYTES_MAX = 2 * 1024 * 1024;
 
