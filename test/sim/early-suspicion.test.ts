@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { RUN_SEED, seedsFrom } from "../kit/seeds.ts";
-import { runSeed } from "./scenario.ts";
+import { SCENARIOS } from "./sweep.ts";
 import { cluster, MEGABYTE, type Running } from "./three-members.ts";
 
 // Times here are virtual, so they are exact.
@@ -90,6 +90,36 @@ test("a sudden jump to round trips of 600 ms costs at most one election", async 
   expect(countElections()).toBeLessThanOrEqual(1);
 });
 
-test.each(seedsFrom(RUN_SEED, 3))("seed %i of the simulator is clean with early suspicion", async (seed) => {
-  expect((await runSeed(seed, { settings: ON })).violation).toBeUndefined();
+test("only a leader that is cut off suspects that, and a follower reports a silent leader for a short time", async () => {
+  const { wait, cutOff, nodes, leader, world } = await settled();
+  const suspicions = () => nodes.map(({ member }) => member.health.suspicion);
+  const expecting = (ofLeader: string | undefined, ofOthers: string | undefined) =>
+    nodes.map((node) => (node === leader ? ofLeader : ofOthers));
+  expect(suspicions()).toEqual(expecting(undefined, undefined));
+  cutOff(leader);
+  await wait(600);
+  expect([suspicions(), leader.member.health.sickness]).toEqual([expecting("cutOff", "leaderSilent"), undefined]);
+  await wait(2_000);
+  expect(suspicions()).toEqual(expecting("cutOff", undefined));
+  for (const { name } of nodes) {
+    world.net.setHole(leader.name, name, false);
+    world.net.setHole(name, leader.name, false);
+  }
+  await wait(10_000);
+  expect(suspicions()).toEqual(expecting(undefined, undefined));
+});
+
+test("a leader's suspicion ends with the first message of a follower that was only late", async () => {
+  const { wait, leader, follower, other } = await settled();
+  for (const node of [follower, other]) node.clock.pause();
+  await wait(600);
+  expect(leader.member.health.suspicion).toBe("cutOff");
+  follower.clock.resume();
+  await wait(10);
+  expect(leader.member.health.suspicion).toBeUndefined();
+});
+
+const SEEDS = [...seedsFrom(RUN_SEED, 3).map((seed) => ["safety", seed] as const), ["liveness", RUN_SEED] as const];
+test.each(SEEDS)("the scenario %s is clean with early suspicion, with seed %i", async (scenario, seed) => {
+  expect((await SCENARIOS[scenario](seed, ON)).violation).toBeUndefined();
 });

@@ -9,13 +9,14 @@ import { earlierRelease, LAST_VERSION } from "./earlier-releases.ts";
 import { findCover } from "./find-cover.ts";
 import { SCENARIOS, type Scenario, sweep } from "./sweep.ts";
 
-// `npm run sim -- [safety|starts|resize|liveness|kubernetes|writes|caches|loops|guarantees|lasting] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone; without S, from the run's seed). Prints how often each fault struck, or the trace
+// `npm run sim -- [safety|starts|resize|liveness|kubernetes|writes|caches|loops|guarantees|lasting] --seeds N [--seed S] [--bug NAME] [--early-suspicion] [--verbose]`: N seeds from S (or S alone; without S, from the run's seed). Prints how often each fault struck, or the trace
 // of the first seed that breaks a rule; with --verbose all of it, and the members' log lines. --cover prints seeds for coverage.ts.
 const options = {
   seeds: { type: "string" },
   seed: { type: "string" },
   bug: { type: "string" },
   cover: { type: "boolean" },
+  "early-suspicion": { type: "boolean" },
   verbose: { type: "boolean" },
 } as const;
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
@@ -37,6 +38,7 @@ const found = await sweep({
   counts,
   scenario: scenario as Scenario,
   bug: values.bug as Bug | undefined,
+  earlySuspicion: values["early-suspicion"],
   isVerbose: values.verbose ?? false,
   progress: (seed) => {
     if ((seed - from + 1) % 500 === 0) process.stderr.write(`${seed - from + 1} of ${count} seeds played\n`);

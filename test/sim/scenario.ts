@@ -1,5 +1,5 @@
 import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.ts";
-import type { MemberConfig, StoreMember } from "../../src/store/etcd/member/index.ts";
+import type { StoreMember } from "../../src/store/etcd/member/index.ts";
 import { ACCIDENTS } from "./accidents.ts";
 import type { Bug } from "./bugs.ts";
 import { Clients } from "./clients.ts";
@@ -31,8 +31,7 @@ export interface SeedOptions {
   readonly members?: number;
   readonly bug?: Bug | undefined;
   readonly isVerbose?: boolean;
-  /** These replace the settings that the seed draws. */
-  readonly settings?: Partial<MemberConfig>;
+  readonly earlySuspicion?: boolean | undefined;
 }
 
 const FAULTS_UNTIL_MS = 6_000;
@@ -57,8 +56,7 @@ const BEGINNINGS: readonly { readonly foundingVersion?: number; readonly version
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const { foundingVersion, version } = BEGINNINGS[seed % BEGINNINGS.length] ?? {};
   const oldRelease = version === undefined ? undefined : earlierRelease(version);
-  const drawn = drawWeather(seededRandom(seed).fork("weather"));
-  const weather = { ...drawn, settings: { ...drawn.settings, ...options.settings } };
+  const weather = drawWeather(seededRandom(seed).fork("weather"));
   const world = new World({
     ...options,
     seed,

@@ -52,7 +52,8 @@ export async function sweep({ seeds, counts, progress, scenario = "safety", ...o
     if (violation === undefined) continue;
     const { message, stack, name } = violation;
     const lines = options.isVerbose ? trace : trace.slice(-TRACE_LINES);
-    const again = `again with: npm run sim -- ${scenario} --seed ${seed}${options.bug === undefined ? "" : ` --bug ${options.bug}`} --verbose`;
+    const flags = `${options.bug === undefined ? "" : ` --bug ${options.bug}`}${options.earlySuspicion ? " --early-suspicion" : ""}`;
+    const again = `again with: npm run sim -- ${scenario} --seed ${seed}${flags} --verbose`;
     const report = [...lines, `seed ${seed}: ${name === "Violation" ? message : stack}`, again].join("\n");
     return { seed, message, report };
   }

@@ -66,6 +66,7 @@ export interface WorldOptions {
   readonly members: number;
   readonly bug?: Bug | undefined;
   readonly weather?: Weather;
+  readonly earlySuspicion?: boolean | undefined;
   /** The cluster version with which the cluster is founded. It defaults to the newest. */
   readonly foundingVersion?: number | undefined;
   /** Members start as `trimast etcd` does, by their units and their peers' answers. Otherwise they are told who they are. */
@@ -305,6 +306,7 @@ export class World {
     return {
       ...DEFAULT_STORE,
       progressNotifyMs: 1_000,
+      earlySuspicion: this.#options.earlySuspicion === true,
       ...settings,
       ...(settingsDiffer ? { quotaBytes: pick(random, QUOTAS) } : {}),
       ...this.#bug(node).config?.(this.nodes.indexOf(node)),

@@ -86,6 +86,8 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly isSick?: (() => boolean) | undefined;
   /** Returns whether the store member in this process was slow recently. */
   readonly isSlow?: (() => boolean) | undefined;
+  /** Returns whether that member has just suspected a leader that is still silent. */
+  readonly isLeaderSilent?: (() => boolean) | undefined;
   /** Injects faults that are aimed at clients. Without it, no such fault can be set. */
   readonly injector?: Injector | undefined;
 }

@@ -151,9 +151,10 @@ function observing(options: ApiServerOptions, table: ResourceTable, cacher: Cach
   return { requests, recent: () => recent.read(), observers, fairness, tracer };
 }
 
-const healthOf = ({ isSick, isSlow }: ApiServerOptions, life: Life, encryption: Encryption | undefined) => ({
+const healthOf = ({ isSick, isSlow, isLeaderSilent }: ApiServerOptions, life: Life, encryption: Encryption | undefined) => ({
   isSick,
   isSlow,
+  isLeaderSilent,
   isReady: () => life.isReady,
   isStopping: () => life.isStopping || life.isDraining,
   keysAreThere: encryption && (() => encryption.isWell()),

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import type { HttpClientSession } from "../../lib/wire/http/index.ts";
-import { CONNECTION_CHECK_MS, PING_AFTER_CHECKS, SILENT_AFTER_CHECKS, UPLOAD_BYTES_PER_CHECK } from "./limits.ts";
+import { CONNECTION_CHECK_MS, PING_AFTER_CHECKS, RESPONSE_CHECK_MS, SILENT_AFTER_CHECKS, UPLOAD_BYTES_PER_CHECK } from "./limits.ts";
 import type { ApiServers, SuspicionReason } from "./servers.ts";
 import { TransportError } from "./transport.ts";
 
@@ -12,6 +12,9 @@ import { TransportError } from "./transport.ts";
 // 2. After `SILENT_AFTER_CHECKS` checks, the connection counts as unresponsive, and the monitor starts a search.
 // 3. The connection stays open until the search has chosen a server. If that is the same server, only the connections that are still
 //    unresponsive are closed. If it is another server, all connections are closed.
+//
+// While a response is awaited, quicker checks may start a search earlier. A short silence alone closes nothing, because the server may be busy, and the
+// outcome of its writes would become unknown. It is enough only if the search finds that the cluster has just replaced a silent leader.
 
 const PING_PAYLOAD = Buffer.from("trimast!");
 
@@ -32,6 +35,8 @@ interface ConnectionState {
   /** Checks are counted instead of elapsed time, so that a pause of this process is not blamed on the server. */
   checksWithoutData: number;
   isUnresponsive: boolean;
+  /** The socket's count of received bytes at the last quick check, and the number of such checks since it changed. */
+  quick: { readonly bytesRead: number; checks: number };
   /** True if the connection accepts no new streams, as after GOAWAY. */
   isDraining: boolean;
 }
@@ -44,11 +49,16 @@ function markResponsive(state: ConnectionState): void {
 const isStillUnresponsive = (socket: Socket, { isUnresponsive, bytesRead }: ConnectionState): boolean =>
   isUnresponsive && socket.bytesRead === bytesRead;
 
+/** The first quick check without data sends a PING. */
+const OVERDUE_AFTER_CHECKS = 2;
+
 /** Monitors the client's connections to one API server. */
 export class ConnectionMonitor {
   readonly #options: ConnectionMonitorOptions;
   readonly #connections = new Map<Socket, ConnectionState>();
   #running: { readonly timer: NodeJS.Timeout; readonly observer: { stop(): void } } | undefined;
+  #quickTimer: NodeJS.Timeout | undefined;
+  #awaitedResponses = 0;
   /** The number of connections that this monitor has closed. */
   closedCount = 0;
 
@@ -67,10 +77,11 @@ export class ConnectionMonitor {
       bytesWrittenAtLastRead: 0,
       checksWithoutData: 0,
       isUnresponsive: false,
+      quick: { bytesRead: 0, checks: 0 },
       isDraining: false,
     });
     socket.once("close", () => this.#connections.delete(socket));
-    this.ensureRunning();
+    this.#ensureRunning();
   }
 
   onConnected(socket: Socket, session: HttpClientSession): void {
@@ -85,11 +96,49 @@ export class ConnectionMonitor {
     for (const state of this.#connections.values()) state.isDraining = true;
   }
 
-  /** Starts the periodic checks if they are not running. It is called whenever a request is sent. */
-  ensureRunning(): void {
+  /** Call this with each request, and `onResponseBegun` when its response begins or it fails. */
+  onRequestSent(): void {
+    this.#ensureRunning();
+    this.#awaitedResponses++;
+    this.#quickTimer ??= setTimeout(() => this.#checkQuickly(), RESPONSE_CHECK_MS).unref();
+  }
+
+  onResponseBegun(): void {
+    this.#awaitedResponses--;
+  }
+
+  /** Marks the overdue connections as unresponsive, so that they are closed when a server is chosen. */
+  giveUpOverdueConnections(): void {
+    for (const [socket, state] of this.#connections) {
+      if (state.quick.checks < OVERDUE_AFTER_CHECKS || socket.bytesRead !== state.quick.bytesRead) continue;
+      state.bytesRead = socket.bytesRead;
+      state.isUnresponsive = true;
+    }
+  }
+
+  #checkQuickly(): void {
+    this.#quickTimer = this.#awaitedResponses > 0 ? this.#quickTimer?.refresh() : undefined;
+    if (this.#quickTimer === undefined) return;
+    for (const [socket, state] of this.#connections) {
+      const connection = state.session?.connection;
+      if (connection === undefined || connection.streamCount === 0 || socket.bytesRead !== state.quick.bytesRead) {
+        state.quick = { bytesRead: socket.bytesRead, checks: 0 };
+        continue;
+      }
+      state.quick.checks++;
+      if (state.quick.checks < OVERDUE_AFTER_CHECKS) connection.ping(PING_PAYLOAD);
+      if (state.quick.checks === OVERDUE_AFTER_CHECKS) this.#options.reportSuspect("silent");
+    }
+  }
+
+  #ensureRunning(): void {
     this.#running ??= {
       timer: setInterval(() => this.#checkAll(), CONNECTION_CHECK_MS).unref(),
-      observer: this.#options.servers.onChosen((chosen) => this.#closeAbandonedConnections(chosen)),
+      observer: this.#options.servers.onChosen((chosen, isLeaderReplaced) => {
+        // Another client of this process may have started the search.
+        if (isLeaderReplaced) this.giveUpOverdueConnections();
+        this.#closeAbandonedConnections(chosen);
+      }),
     };
   }
 

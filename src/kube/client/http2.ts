@@ -113,8 +113,8 @@ export class Http2Connections {
         // The connection accepts no more requests, or has just closed.
         if (sent === undefined) this.#forsake(connected);
         else {
-          this.#monitor.ensureRunning();
-          const begun = await answer.begin(sent);
+          this.#monitor.onRequestSent();
+          const begun = await answer.begin(sent).finally(() => this.#monitor.onResponseBegun());
           if (begun !== "refused" && isUnavailable(begun)) this.#forsake(connected);
           if (begun !== "refused") return begun;
           // The server refused the request without processing it, so send it again. This happens if we opened more streams than it allows

@@ -35,6 +35,11 @@ export const SERVER_ANSWER_MS = 5_000;
 export const CONNECTION_CHECK_MS = 250;
 export const PING_AFTER_CHECKS = 4;
 export const SILENT_AFTER_CHECKS = 7;
+/**
+ * While a response is awaited, a connection is also checked this often. It gets a PING at the first check without data, and is overdue at the second.
+ * An overdue connection is closed only if a ready server reports that a silent leader has just been replaced.
+ */
+export const RESPONSE_CHECK_MS = 100;
 /** An upload of at least 128 KiB/s is not mistaken for an unresponsive server. */
 export const UPLOAD_BYTES_PER_CHECK = 32 * 1024;
 /** Timeout for a new connection and its response to /readyz. Source: --etcd-readycheck-timeout. */

@@ -2,13 +2,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { http1Transport } from "./http1.ts";
 import type { HttpsOptions } from "./https-options.ts";
 import { READINESS_POLL_MS, READINESS_TIMEOUT_MS } from "./limits.ts";
-import { type Transport, TransportError } from "./transport.ts";
+import { type Transport, TransportError, type TransportResponse } from "./transport.ts";
 
 const OK = 200;
+const LEADER_REPLACED_HEADER = "trimast-leader-replaced";
 
 export interface Readiness {
   /** The first server that reported that it is ready. The search then stops waiting for the others. */
   readonly ready: string | undefined;
+  /** True if that server reported that a leader of the store has just been replaced, and is still silent. */
+  readonly isLeaderReplaced?: boolean;
   /** Servers that responded but are not ready. */
   readonly unready: readonly string[];
   /** Servers that neither responded nor refused the connection. */
@@ -30,7 +33,7 @@ export async function findReady(
   const timer = setTimeout(() => done.abort(), READINESS_TIMEOUT_MS);
   const silent = new Set(servers);
   const unready = new Set<string>();
-  let ready: string | undefined;
+  let found: Pick<Readiness, "ready" | "isLeaderReplaced"> | undefined;
 
   const awaitingFirstResult = new Set(servers);
   const stopWaitingFor = (server: string): void => {
@@ -43,15 +46,17 @@ export async function findReady(
     // Each server gets its own signal, because Node warns about more than ten listeners on one.
     const signal = AbortSignal.any([done.signal]);
     try {
-      while (!(await isReady(transport, path, signal))) {
+      let response = await requestReadiness(transport, path, signal);
+      while (response.status !== OK) {
         unready.add(server);
         silent.delete(server);
         stopWaitingFor(server);
         await sleep(READINESS_POLL_MS, undefined, { signal });
+        response = await requestReadiness(transport, path, signal);
       }
       silent.delete(server);
       unready.delete(server);
-      ready ??= server;
+      found ??= { ready: server, ...(response.header(LEADER_REPLACED_HEADER) !== undefined && { isLeaderReplaced: true }) };
       done.abort();
     } catch (error) {
       const hasRefused = error instanceof TransportError && error.code === "ECONNREFUSED";
@@ -64,11 +69,11 @@ export async function findReady(
 
   await Promise.all(servers.map(pollServer));
   clearTimeout(timer);
-  return { ready, unready: [...unready], silent: [...silent] };
+  return { ready: undefined, ...found, unready: [...unready], silent: [...silent] };
 }
 
-async function isReady(transport: Transport, path: string, signal: AbortSignal): Promise<boolean> {
+async function requestReadiness(transport: Transport, path: string, signal: AbortSignal): Promise<TransportResponse> {
   const response = await transport.request({ method: "GET", path, headers: {}, body: undefined, signal, stream: false });
   await response.bytes();
-  return response.status === OK;
+  return response;
 }

@@ -6,7 +6,7 @@ const HTTPS_PORT = 443;
 
 /**
  * Why an API server is suspect:
- * - "silent": it has stopped responding on an open connection.
+ * - "silent": it has stopped responding on an open connection, if only for a moment.
  * - "unreachable": a request could not be sent to it.
  * - "aside": it has stepped aside: it is unhealthy, and has told the client to use another server.
  * - "leaving": it sent GOAWAY or 503, so it may be shutting down. A healthy server may send these too.
@@ -31,7 +31,7 @@ export const serversOf = ({ endpoints, ports }: EndpointSlice): readonly string[
 export class ApiServers {
   /** The address with which the clients started. It is never dropped from the list. */
   readonly #initial: string;
-  readonly #listeners = new Set<(chosen: string) => void>();
+  readonly #listeners = new Set<(chosen: string, isLeaderReplaced: boolean) => void>();
   #others: readonly string[] = [];
   #current: string;
   #search: Promise<void> | undefined;
@@ -66,7 +66,7 @@ export class ApiServers {
   }
 
   /** Calls `listener` whenever a server is chosen, even the same one again, until `stop` is called. */
-  onChosen(listener: (chosen: string) => void): { stop(): void } {
+  onChosen(listener: (chosen: string, isLeaderReplaced: boolean) => void): { stop(): void } {
     this.#listeners.add(listener);
     return { stop: () => this.#listeners.delete(listener) };
   }
@@ -100,12 +100,12 @@ export class ApiServers {
       if (ready !== undefined) return true;
     }
 
-    const { ready, unready } = await findReady(this.all);
+    const { ready, unready, isLeaderReplaced = false } = await findReady(this.all);
     // Without a quorum no server is ready, but a running server still answers from its cache, which is better than an unreachable one.
     const chosen = ready ?? (reason === "unreachable" ? unready[0] : undefined);
     if (chosen === undefined) return false;
     this.#current = chosen;
-    for (const listener of [...this.#listeners]) listener(chosen);
+    for (const listener of [...this.#listeners]) listener(chosen, isLeaderReplaced);
     return true;
   }
 }

@@ -166,7 +166,9 @@ function quorumFault({ member: { health }, api, departure }: Served): Promise<st
   const sick = (): string => `the member is sick: ${health.sickness}`;
   if (health.sickness !== undefined) return Promise.resolve(sick());
   return new Promise((resolve) => {
-    const watch = health.onChange(() => resolve(sick()));
+    const watch = health.onChange(() => {
+      if (health.sickness !== undefined) resolve(sick());
+    });
     void readFault(api, false).then((fault) => {
       watch.stop();
       resolve(fault);

@@ -10,7 +10,7 @@ import {
   PROBE_INTERVAL_MS,
   StepAside,
 } from "../../../src/master/process/api/step-aside.ts";
-import type { Sickness } from "../../../src/store/etcd/member/index.ts";
+import type { Sickness, Suspicion } from "../../../src/store/etcd/member/index.ts";
 import { ManualClock } from "../../kube/client/manual-clock.ts";
 import { silent } from "../../kube/client/scripted.ts";
 
@@ -20,6 +20,7 @@ function master(others: OtherMastersState) {
   let changed = (): void => {};
   const health = {
     sickness: undefined as Sickness | undefined,
+    suspicion: undefined as Suspicion | undefined,
     onChange: (run: () => void) => {
       changed = run;
       return { stop: () => {} };
@@ -42,7 +43,11 @@ function master(others: OtherMastersState) {
     changed();
     await clock.advance(forMs);
   };
-  return { acts, world, become, clock };
+  const suspect = (suspicion: Suspicion | undefined, forMs: number): Promise<void> => {
+    health.suspicion = suspicion;
+    return become(undefined, forMs);
+  };
+  return { acts, world, become, suspect, clock };
 }
 
 test("a sick master steps aside once while another is ready, and asks no more when it is healthy", async () => {
@@ -65,6 +70,18 @@ test.each([
   expect(acts).toEqual(expected);
   await clock.advance(2_000);
   expect(acts.at(-1)).toBe(`aside ${sickness}`);
+});
+
+test.each([
+  ["cutOff", "ready", ["aside noLeader", "back"]],
+  ["cutOff", "noneReady", []],
+  ["cutOff", "inconclusive", []],
+  ["leaderSilent", "ready", []],
+] as const)("a healthy master with the suspicion %s finds the others %s, and does %j", async (suspicion, others, expected) => {
+  const { acts, suspect } = master(others);
+  await suspect(suspicion, 1_500);
+  await suspect(undefined, 1_000);
+  expect(acts).toEqual(expected);
 });
 
 test("a master whose reason keeps changing does not wait longer for a fast master", async () => {

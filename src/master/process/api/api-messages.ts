@@ -2,7 +2,7 @@ import type { MasterArguments } from "../../../cluster/settings/index.ts";
 import type { InjectorRequest, InjectorResponse } from "../../../faults/injector/index.ts";
 import type { FaultView } from "../../../faults/table/index.ts";
 import type { LogFields, LogLevel } from "../../../lib/host/index.ts";
-import type { Sickness } from "../../../store/etcd/member/index.ts";
+import type { Sickness, Suspicion } from "../../../store/etcd/member/index.ts";
 import type { ApiSettings } from "./api-settings.ts";
 
 // A master is a control-plane process. It runs a member of the etcd-compatible store on its main thread, and a Kubernetes API server
@@ -57,7 +57,12 @@ export type ApiThreadCommand =
    * The store's health has changed. `sickness` is the reason why it is unhealthy, if it is. The store counts as healthy
    * until it reports otherwise. `isSlow` is true if the store was slow recently, even if it is healthy now.
    */
-  | { readonly kind: "health"; readonly sickness: Sickness | undefined; readonly isSlow: boolean }
+  | {
+      readonly kind: "health";
+      readonly sickness: Sickness | undefined;
+      readonly isSlow: boolean;
+      readonly suspicion: Suspicion | undefined;
+    }
   /**
    * The Raft connections or the member's role have changed, and the API thread stores the new state. If `lost` is true, it also runs
    * the callbacks that were registered for connection loss. The main thread sets `lost` when a connection has closed. It also sets it

@@ -175,7 +175,10 @@ function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThrea
     reportLinks({ lost: true });
   };
   // `sickness` is the reason why the member is unhealthy, or undefined if it is healthy.
-  const reportHealth = (): void => sendCommand({ kind: "health", sickness: member.health.sickness, isSlow: member.health.isSlow });
+  const reportHealth = (): void => {
+    const { sickness, isSlow, suspicion } = member.health;
+    sendCommand({ kind: "health", sickness, isSlow, suspicion });
+  };
   reportHealth();
   return [
     absent,

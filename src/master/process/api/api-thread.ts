@@ -7,7 +7,7 @@ import { type Log, type LogFields, type LogLevel, startOrUnwind } from "../../..
 import { replaceNodeLookup } from "../../../lib/host/lookup/index.ts";
 import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.ts";
 import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.ts";
-import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.ts";
+import type { MemberHealth, Sickness, Suspicion } from "../../../store/etcd/member/index.ts";
 import { EtcdStub } from "../../../store/etcd/rpc/stub/index.ts";
 import { ThreadCalls } from "../../../store/etcd/thread/index.ts";
 import { offsetClock, openSharedCounters } from "../../faults/index.ts";
@@ -83,14 +83,16 @@ class MirroredHealth implements MemberHealth {
   sickness: Sickness | undefined;
   /** True if the member was slow recently, even if it is healthy now. */
   isSlow = false;
+  suspicion: Suspicion | undefined;
 
   onChange(listener: () => void): { stop(): void } {
     this.#changeListeners.add(listener);
     return { stop: () => this.#changeListeners.delete(listener) };
   }
-  update({ sickness, isSlow }: Extract<ApiThreadCommand, { readonly kind: "health" }>): void {
+  update({ sickness, isSlow, suspicion }: Extract<ApiThreadCommand, { readonly kind: "health" }>): void {
     this.isSlow = isSlow;
-    if (sickness === this.sickness) return;
+    if (sickness === this.sickness && suspicion === this.suspicion) return;
+    this.suspicion = suspicion;
     this.sickness = sickness;
     for (const listener of this.#changeListeners) listener();
   }

@@ -108,7 +108,11 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   // If other masters already accept connections on the shared socket, this master does so only once it is ready.
   const listen = [ownAddress, ...(sharedFd === undefined || othersAlreadyAccept ? [] : [{ fd: sharedFd }])];
   // `health.sickness` is the reason why the store member is unhealthy, or undefined if it is healthy.
-  const storeHealth = { isSick: () => health.sickness !== undefined, isSlow: () => health.isSlow === true };
+  const storeHealth = {
+    isSick: () => health.sickness !== undefined,
+    isSlow: () => health.isSlow === true,
+    isLeaderSilent: () => health.suspicion === "leaderSilent",
+  };
   const newestRelease = async () => ((await options.isUpgradeFinished()) ? LATEST_RELEASE : PREVIOUS_RELEASE);
   const api = await assembleApi(
     { ...config, newestRelease, electionMs: settings.store?.electionMs, etcd, listen, injector, ...storeHealth },

@@ -4,6 +4,9 @@ import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.ts
 // Moves API clients away from an unhealthy master (control-plane process). A master contains an API server and a member of the
 // etcd-compatible store. If the member is unhealthy, `health.sickness` gives the cause, such as "noLeader", "behind" or "diskStalled".
 // The master then repeatedly probes /readyz of the other masters, and acts on the result.
+//
+// A leader that suspects that it is cut off probes them too. Their readiness needs a leader with a majority, so if one of them is ready while
+// the suspicion lasts, this leader has been replaced.
 
 /** The result of probing the other masters. */
 export type OtherMastersState =
@@ -89,9 +92,14 @@ export class StepAside {
     this.#endOutage();
   }
 
+  get #cause(): Sickness | undefined {
+    const { sickness, suspicion } = this.#options.health;
+    return sickness ?? (suspicion === "cutOff" ? "noLeader" : undefined);
+  }
+
   #onHealthChanged(): void {
     const { health, host } = this.#options;
-    if (health.sickness === undefined) {
+    if (this.#cause === undefined) {
       this.#endOutage();
       this.#comeBack("this master is healthy");
       return;
@@ -112,18 +120,19 @@ export class StepAside {
     if (outage === undefined) return true;
 
     // The timer is set once per outage. That happens before the probe, so that the timer also fires while the probe hangs.
-    outage.goawayTimer ??= host.clock.after(GOAWAY_DELAY_MS, () => sendAway({ endsWatches: false }));
+    if (health.sickness !== undefined) outage.goawayTimer ??= host.clock.after(GOAWAY_DELAY_MS, () => sendAway({ endsWatches: false }));
     const others = await probeOtherMasters(this.#needsFastMaster(outage) ? READY_AND_FAST_PATH : "/readyz");
     // The member may have recovered during the probe.
-    if (outage !== this.#outage || health.sickness === undefined) return true;
-    if (others !== "inconclusive") outage.goawayTimer.cancel();
+    const cause = this.#cause;
+    if (outage !== this.#outage || cause === undefined) return true;
+    if (others !== "inconclusive") outage.goawayTimer?.cancel();
     if (others === "noOtherMasters") return true;
 
     const nowMs = host.clock.monotonicMs();
     if (others === "ready") {
       // Stepping aside ends the watches too.
       outage.watchesEndedMs = nowMs;
-      this.#stepAside(health.sickness);
+      this.#stepAside(cause);
     } else {
       this.#comeBack("no other master is ready");
       this.#endWatchesIfDue(outage, others, nowMs);

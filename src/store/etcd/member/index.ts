@@ -21,6 +21,6 @@ export { type MemberScan, readMemberIdentity, type ScanDeps, scanMemberStorage }
 export { type DiskContents, planStartup, type Refusal, type StartupPlan } from "./start/startup-plan.ts";
 export { deriveTimeouts, type MemberTimeouts } from "./timeouts.ts";
 export { AbsentPeers } from "./upkeep/absent-peers.ts";
-export type { MemberHealth, Sickness } from "./upkeep/health.ts";
+export type { MemberHealth, Sickness, Suspicion } from "./upkeep/health.ts";
 export { type Ping, pingPeer } from "./upkeep/round-trips.ts";
 export { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION, SUPPORTED_CLUSTER_VERSION } from "./versions.ts";

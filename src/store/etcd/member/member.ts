@@ -80,6 +80,7 @@ export class StoreMember {
   readonly gate: Gate;
   readonly times: MemberTimeouts;
   readonly health: Health;
+  readonly leaderSuspicion: LeaderSuspicion | undefined;
   readonly quorum: QuorumMonitor;
   readonly incarnation: IncarnationTracker;
   readonly handshakeRejections: HandshakeRejectionHandler;
@@ -108,7 +109,6 @@ export class StoreMember {
   readonly #receiver: SnapshotReceiver;
   readonly #chores: Chores;
   readonly #removal: Removal;
-  readonly #suspicion: LeaderSuspicion | undefined;
   readonly #quota = new QuotaAlarm(this);
   /** Only an embedded store has these two. */
   readonly #quotaGate: QuotaGate | undefined;
@@ -142,9 +142,10 @@ export class StoreMember {
     this.reads = new Reads(this.times.readRetryMs, host.random.uint32());
     this.lessor = new Lessor(clock, this.times, tuning.leaseCheckpointMs);
     this.gate = new Gate(this);
-    this.#suspicion = config.earlySuspicion === true && !config.leaseReads ? new LeaderSuspicion(config, () => this.status) : undefined;
+    this.leaderSuspicion =
+      config.earlySuspicion === true && !config.leaseReads ? new LeaderSuspicion(config, () => this.status) : undefined;
     this.#chores = new Chores(clock, (lateMs) => {
-      this.#suspicion?.onLate(lateMs, this.nowMs());
+      this.leaderSuspicion?.onLate(lateMs, this.nowMs());
       parts.late?.(lateMs);
     });
     this.#removal = new Removal(host, parts.removed);
@@ -244,7 +245,7 @@ export class StoreMember {
     return new Loop(this.parts.host.clock, this.parts.config, {
       turn: (events, nowMs) => {
         const { appliedIndex } = this.state;
-        this.#suspicion?.check(events, nowMs);
+        if (this.leaderSuspicion?.check(events, nowMs)) this.health.updateSuspicion();
         this.#turn.run(events, nowMs);
         if (this.#quotaCompaction === undefined) return;
         this.#quotaCompaction.check();
@@ -252,7 +253,7 @@ export class StoreMember {
       },
       ticksUntilDeadline: () => this.raft.ticksUntilDeadline(),
       deadlineMs: (nowMs) =>
-        Math.min(nowMs + this.reads.msUntilRetry(nowMs), this.#checkpoints.dueMs, this.#suspicion?.dueMs ?? Number.POSITIVE_INFINITY),
+        Math.min(nowMs + this.reads.msUntilRetry(nowMs), this.#checkpoints.dueMs, this.leaderSuspicion?.dueMs ?? Number.POSITIVE_INFINITY),
       fatal,
     });
   }
@@ -637,11 +638,11 @@ export class StoreMember {
   // ---------------------------------------------------------------- what its parts report
 
   #receive(messages: readonly Message[]): void {
-    this.health.heard((messages[0] as Message).from);
     for (const message of messages) {
-      this.#suspicion?.onMessage(message, this.nowMs());
+      this.leaderSuspicion?.onMessage(message, this.nowMs());
       this.#loop.add({ kind: "receive", message });
     }
+    this.health.heard((messages[0] as Message).from);
     this.#loop.wake();
   }
 

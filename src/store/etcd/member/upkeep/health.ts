@@ -2,10 +2,12 @@ import { type MemberId, majority, NO_MEMBER } from "../../../../lib/base/index.t
 import type { Log } from "../../../../lib/host/index.ts";
 import type { Raft } from "../../../raft/types.ts";
 import type { EtcdCode } from "../../api/index.ts";
-import { SWEEP_MS } from "../limits.ts";
+import { SWEEP_MS, TICK_MS } from "../limits.ts";
 import type { LogWriter } from "../log-writer.ts";
+import type { MemberDeps } from "../options.ts";
 import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.ts";
 import type { MemberTimeouts } from "../timeouts.ts";
+import type { LeaderSuspicion } from "./leader-suspicion.ts";
 import { SlownessDetector } from "./slowness.ts";
 
 // Decides whether a running member of the store is healthy or sick (unable to serve), so that clients can avoid a sick member.
@@ -34,24 +36,35 @@ export type Sickness =
   /** The member's data differs from that of the majority. */
   | "dataDiffers";
 
+/** A sign of a failover that comes before any sickness. It is no proof, so it only causes checks of the other members. */
+export type Suspicion =
+  /** This member led, and has not heard from a majority for an unusually long time. */
+  | "cutOff"
+  /** This member has recently suspected its leader, which is still silent. */
+  | "leaderSilent";
+
 /** The single definition of health, used by readiness checks, load balancing, etcd's require-leader option and `trimast status`. */
 export interface MemberHealth {
   /** This is undefined while the member is healthy. */
   readonly sickness: Sickness | undefined;
   /** An early warning of sickness. It is true if a recent log write, probe or process pause took more than half of its time limit. */
   readonly isSlow?: boolean;
-  /** Calls `run` after each change of `sickness`, until `stop` is called. */
+  /** This is always undefined without early suspicion. */
+  readonly suspicion?: Suspicion | undefined;
+  /** Calls `run` after each change of `sickness` or `suspicion`, until `stop` is called. */
   onChange(run: () => void): { stop(): void };
 }
 
 /** The parts of the member that `Health` uses. */
 export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<StatePort, "state"> {
   readonly times: MemberTimeouts;
+  readonly parts: Pick<MemberDeps, "host">;
   readonly raft: Pick<Raft, "status" | "membership" | "floor">;
   /** The error with which the member rejects clients, or undefined while it serves them. */
   readonly outOfService: EtcdCode | undefined;
   /** True while requests are pending or a snapshot is arriving. */
   readonly isBusy: boolean;
+  readonly leaderSuspicion?: Pick<LeaderSuspicion, "allowedSilenceMs" | "suspectSilenceMs"> | undefined;
 }
 
 /** An internal linearizable read. It completes only if the leader is reachable and has a majority, and this member keeps up. */
@@ -68,6 +81,7 @@ export class Health implements MemberHealth {
   readonly #slowness: SlownessDetector;
   readonly #observers = new Set<() => void>();
   #sickness: Sickness | undefined;
+  #suspicion: Suspicion | undefined;
 
   #lastCheckMs: number;
   #leaderAtLastCheck = NO_MEMBER;
@@ -96,6 +110,9 @@ export class Health implements MemberHealth {
 
   get sickness(): Sickness | undefined {
     return this.#sickness;
+  }
+  get suspicion(): Suspicion | undefined {
+    return this.#suspicion;
   }
   get isSlow(): boolean {
     return this.#slowness.isSlow;
@@ -139,6 +156,28 @@ export class Health implements MemberHealth {
   /** Records that a Raft message has arrived from a peer. */
   heard(from: MemberId): void {
     this.#lastMessageMs.set(from, this.#nowMs());
+    // A false suspicion must end before another master's readiness check, which needs this leader, can succeed.
+    if (this.#suspicion !== undefined) this.updateSuspicion();
+  }
+
+  updateSuspicion(): void {
+    const suspicion = this.#findSuspicion();
+    if (suspicion === this.#suspicion) return;
+    this.#suspicion = suspicion;
+    for (const run of [...this.#observers]) run();
+  }
+
+  #findSuspicion(): Suspicion | undefined {
+    const { leaderSuspicion, isLeader, times } = this.#member;
+    if (leaderSuspicion === undefined) return undefined;
+    const nowMs = this.#member.nowMs();
+    // A leader without a majority steps down after an election timeout, and is still cut off afterwards.
+    if (isLeader || this.#suspicion === "cutOff") {
+      this.#updateLastContact();
+      const silenceMs = this.#nowMs() - this.#lastContactMs;
+      if (silenceMs >= Math.min(leaderSuspicion.allowedSilenceMs(nowMs), times.sickMs)) return "cutOff";
+    }
+    return (leaderSuspicion.suspectSilenceMs(nowMs) ?? Number.POSITIVE_INFINITY) < times.sickMs ? "leaderSilent" : undefined;
   }
 
   /** Updates the health. The member's timer calls this every SWEEP_MS, so a much later call shows that the process was paused. */
@@ -156,7 +195,18 @@ export class Health implements MemberHealth {
 
     this.#slowness.update({ pendingWriteMs: this.#writer.writingMs(), pendingReadMs: this.#oldestProbeAgeMs, pauseMs });
     // Skip the diagnosis after a pause: messages and write completions from that time have not been processed yet.
-    if (!wasPaused) this.#setSickness(this.#diagnose());
+    if (wasPaused) return;
+    this.#setSickness(this.#diagnose());
+    this.updateSuspicion();
+    this.#scheduleSuspicion();
+  }
+
+  /** A leader with waiting clients does not leave its suspicion to the next check. An idle one does, so that it wakes no more often. */
+  #scheduleSuspicion(): void {
+    const { leaderSuspicion, isLeader, isBusy, parts } = this.#member;
+    if (leaderSuspicion === undefined || !isLeader || !isBusy) return;
+    const leftMs = this.#lastContactMs + leaderSuspicion.allowedSilenceMs(this.#member.nowMs()) - this.#nowMs();
+    if (leftMs > 0 && leftMs < SWEEP_MS) parts.host.clock.after(leftMs + TICK_MS, () => this.updateSuspicion());
   }
 
   /** A clock that stands still while the process is paused. */

@@ -28,8 +28,18 @@ export class LeaderSuspicion {
     const { role, leader } = this.#status();
     if (role !== "follower" || leader === NO_MEMBER || leader !== this.#last.id) return Number.POSITIVE_INFINITY;
     const { heardMs } = this.#last;
-    const silenceMs = this.#config.heartbeatMs + Math.max(SUSPICION_MARGIN_MS_MIN, LATENESS_FACTOR * this.#latenessAt(heardMs));
-    return silenceMs < this.#config.electionMs ? heardMs + silenceMs : Number.POSITIVE_INFINITY;
+    return heardMs + this.allowedSilenceMs(heardMs);
+  }
+
+  /** The silence after which a peer becomes suspect. It is Infinity if the election timeout comes first. */
+  allowedSilenceMs(nowMs: number): number {
+    const silenceMs = this.#config.heartbeatMs + Math.max(SUSPICION_MARGIN_MS_MIN, LATENESS_FACTOR * this.#latenessAt(nowMs));
+    return silenceMs < this.#config.electionMs ? silenceMs : Number.POSITIVE_INFINITY;
+  }
+
+  /** The time for which the suspected leader has been silent. It is undefined if there is none. */
+  suspectSilenceMs(nowMs: number): number | undefined {
+    return this.#suspect && nowMs - this.#suspect.heardMs;
   }
 
   onMessage({ kind, from, term }: Message, nowMs: number): void {
@@ -53,18 +63,19 @@ export class LeaderSuspicion {
     if (ms < this.#config.electionMs && ms > this.#latenessAt(nowMs)) this.#lateness = { ms, atMs: nowMs };
   }
 
-  /** Adds the suspicion to the events of a turn, if it is due. */
-  check(events: RaftEvent[], nowMs: number): void {
+  /** Adds the suspicion to the events of a turn if it is due, and then returns true. */
+  check(events: RaftEvent[], nowMs: number): boolean {
     const overdueMs = nowMs - this.dueMs;
-    if (overdueMs < 0) return;
+    if (overdueMs < 0) return false;
     // This process has stalled, so the leader's messages may be waiting in a socket. The silence is counted again from now.
     if (overdueMs > TURN_LATE_MS) {
       this.onLate(overdueMs, nowMs);
       this.#last.heardMs = nowMs;
-      return;
+      return false;
     }
     this.#suspect = { id: this.#last.id, heardMs: this.#last.heardMs };
     events.push({ kind: "leaderSilent", peer: this.#last.id });
+    return true;
   }
 
   #latenessAt(nowMs: number): number {
