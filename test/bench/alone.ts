@@ -1,14 +1,14 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { resolve } from "node:path";
+import { isIsolated, MARK } from "../chaos/sick/isolated.ts";
 import type { Row, Summary } from "./table.ts";
 
-const INSIDE = "TRIMAST_BENCH_ALONE";
 /** Of the machine that the namespace is. */
 export const ADDRESS = "192.0.2.1";
 
 /** Runs a bench in a network of its own, which services and their rules may change: this program once more, as root. */
 export async function aloneInNetwork(name: string, bench: () => Promise<Row[]>): Promise<Row[]> {
-  if (process.env[INSIDE] === undefined) return outside(name);
+  if (!isIsolated) return outside(name);
   for (const command of [
     "link set lo up",
     "link add eth0 type veth peer name eth1",
@@ -23,7 +23,7 @@ export async function aloneInNetwork(name: string, bench: () => Promise<Row[]>):
 async function outside(name: string): Promise<Row[]> {
   const flags = process.argv.slice(2).filter((arg, i, all) => arg.startsWith("--") || all[i - 1]?.startsWith("--"));
   const args = ["--net", "--", process.execPath, process.argv[1] ?? "", name, ...flags, "--json"];
-  const child = spawn("unshare", args, { env: { ...process.env, [INSIDE]: "yes" }, stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn("unshare", args, { env: { ...process.env, [MARK]: "1" }, stdio: ["ignore", "pipe", "inherit"] });
   let text = "";
   child.stdout.on("data", (part: Buffer) => (text += part.toString()));
   const code = await new Promise((resolve) => child.once("close", resolve));

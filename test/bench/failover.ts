@@ -1,7 +1,7 @@
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
 import { putOf } from "../chaos/requests.ts";
 import { alternate, type BenchOptions, type Field } from "./options.ts";
-import { inTime, leaderOf, type Member, others, ready, type System } from "./systems.ts";
+import { inTime, leaderOf, others, ready, type System } from "./systems.ts";
 import type { Row } from "./table.ts";
 
 const EVERY_MS = 10;
@@ -29,7 +29,7 @@ export async function failover(field: Field, options: BenchOptions): Promise<Row
 async function oneKill(system: System): Promise<number> {
   await ready(system);
   const leader = await leaderOf(system);
-  const putters = others(system, leader).map((m) => new Putter(m));
+  const putters = others(system, leader).map((m) => new Putter(m.endpoint));
   await new Promise((resolve) => setTimeout(resolve, WARM_MS));
   const killedMs = performance.now();
   for (const p of putters) p.countFrom(killedMs);
@@ -49,15 +49,15 @@ function late(system: System): Promise<never> {
 }
 
 /** A put every 10 ms, whether the ones before were answered or not. */
-class Putter {
+export class Putter {
   readonly first: Promise<number>;
   readonly #api: RemoteEtcd;
   readonly #timer: NodeJS.Timeout;
   #since = Number.POSITIVE_INFINITY;
   #found: (atMs: number) => void = () => {};
 
-  constructor(member: Member) {
-    this.#api = new RemoteEtcd({ endpoints: [member.endpoint] });
+  constructor(endpoint: string) {
+    this.#api = new RemoteEtcd({ endpoints: [endpoint] });
     this.first = new Promise((resolve) => {
       this.#found = resolve;
     });

@@ -105,6 +105,8 @@ async function main(): Promise<number> {
     "test-clusters": ["envtest", "etcd and kube-apiserver as envtest starts them"],
     controller: ["controller-runtime", "controller-runtime"],
     "kv-calls": ["etcd3", "npm's etcd3 on the same store"],
+    "shared-address": ["previous", "an earlier release"],
+    elections: ["previous", "an earlier release"],
     rollout: ["kube", "Kubernetes with kwok"],
     containers: ["kubelet", "kubelet"],
     dashboard: ["no page", "itself without a page"],

@@ -18,6 +18,7 @@ import { returningWatchers } from "./returning-watchers.ts";
 import { rolloutBench } from "./rollout.ts";
 import { servicesBench } from "./services.ts";
 import { slowReaders } from "./slow-readers.ts";
+import { slowSyncsBench } from "./slow-syncs.ts";
 import { lease, watch } from "./streams.ts";
 import { startEtcd, startTrimast } from "./systems.ts";
 import type { Row } from "./table.ts";
@@ -48,6 +49,22 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   },
   latency: { what: "mean time of one call after another", needsH2load: false, run: (f, o) => throughput(f, latencyWorks(), o, "meanMs") },
   failover: { what: "from SIGKILL of the leader to the next put", needsH2load: false, run: failover },
+  "silent-leader": {
+    what: "from a frozen or cut-off leader to the next put (as root)",
+    needsH2load: false,
+    own: async (o) => (await import("./silent-leader.ts")).silentLeaderBench(o),
+  },
+  "shared-address": {
+    what: "the API's gap when the leader is frozen or cut off, beside --previous",
+    needsH2load: false,
+    own: async (o) => (await import("./silent-leader.ts")).sharedAddressBench(o),
+  },
+  elections: {
+    what: "needless elections on a busy machine and on links with jitter, beside --previous",
+    needsH2load: false,
+    own: async (o) => (await import("./silent-leader.ts")).electionsBench(o),
+  },
+  "slow-syncs": { what: "linearizable reads beside writes, while each sync takes 20 ms (strace)", needsH2load: false, own: slowSyncsBench },
   "watch-failover": { what: "watchers of different prefixes that return after a failover", needsH2load: false, run: returningWatchers },
   "slow-readers": { what: "a small list beside clients that read a large range slowly", needsH2load: false, run: slowReaders },
   memory: { what: "resident memory, fresh", needsH2load: false, run: memory },
@@ -94,7 +111,8 @@ const WITHIN_TLS: ReadonlySet<string> = new Set(["etcd-tool", "put", "range", "l
 export async function runBench(name: string, options: BenchOptions): Promise<Row[]> {
   if (options.tls && !WITHIN_TLS.has(name)) throw new Error(`--tls is for ${[...WITHIN_TLS].join(", ")}`);
   const isOfStore = name === "etcd-tool" || name === "large-calls";
-  if (options.only !== undefined && !isOfStore) throw new Error("--only is for etcd-tool and large-calls");
+  if (options.only !== undefined && !isOfStore && name !== "elections")
+    throw new Error("--only is for etcd-tool, large-calls and elections");
   if (options.members !== undefined && !isOfStore && name !== "lists") throw new Error("--members is for etcd-tool, large-calls and lists");
   if (options.size !== undefined && name !== "large-calls") throw new Error("--size is for large-calls");
   const bench = BENCHES[name];

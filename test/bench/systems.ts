@@ -6,6 +6,7 @@ import { programPath } from "../../src/cluster/processes/index.ts";
 import type { GrpcAdapter } from "../../src/cluster/settings/index.ts";
 import { isSecure } from "../../src/lib/host/index.ts";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.ts";
+import type { Links } from "../chaos/sick/relays.ts";
 import { TestCa } from "../kit/certificates.ts";
 import { clusterFlag, launchEtcd } from "../kit/etcd-member.ts";
 import { type ClusterTls, TestCluster } from "../kit/masters.ts";
@@ -48,6 +49,10 @@ export interface StartOptions {
   readonly members?: number | undefined;
   /** These are added to etcd's flags. */
   readonly flags?: readonly string[];
+  /** A command that runs each member, which follows it as its arguments. */
+  readonly wrapper?: Command;
+  /** The peers reach each member through one of these relays. */
+  readonly relays?: Links;
   /** TLS to clients and between members, both sides of which show certificates. */
   readonly tls?: boolean;
   /** Ours alone. */
@@ -90,28 +95,30 @@ export async function startTrimast(options: StartOptions = {}): Promise<System> 
 type Command = readonly [program: string, ...words: string[]];
 
 export const startEtcd = (binary: string, options: StartOptions = {}): Promise<System> => startWithFlags("etcd", [binary], options);
-export const startTrimastEtcd = (options: StartOptions): Promise<System> =>
-  startWithFlags("trimast", [process.execPath, programPath("trimast"), "etcd"], options);
+export const startTrimastEtcd = (options: StartOptions, program = programPath("trimast")): Promise<System> =>
+  startWithFlags("trimast", [process.execPath, program, "etcd"], options);
 
 async function startWithFlags(name: System["name"], command: Command, options: StartOptions): Promise<System> {
   const { members: length = 3 } = options;
-  const ports = await freePorts(2 * length);
+  const ports = await freePorts(3 * length);
   const directory = mkdtempSync(join(tmpdir(), "trimast-bench-"));
   const url = (port: number | undefined): string => `${options.tls ? "https" : "http"}://127.0.0.1:${port}`;
   const members = Array.from({ length }, (_, i) => ({
     name: `e${i + 1}`,
     endpoint: url(ports[i * 2]),
     peerUrl: url(ports[i * 2 + 1]),
+    ...(options.relays && { listenPeerUrl: url(ports[2 * length + i]) }),
     dataDir: join(directory, `e${i + 1}`),
     process: undefined as ChildProcess | undefined,
   }));
+  for (const i of members.keys()) options.relays?.relay(i, ports[i * 2 + 1] as number, ports[2 * length + i] as number);
   const flags = [...clusterFlag(members), ...ETCD_FLAGS, ...(options.flags ?? []), ...(options.tls ? etcdTls() : [])];
   const system: System = {
     name,
     members,
     start: ({ name }) => {
       const m = members.find((x) => x.name === name);
-      if (m !== undefined) m.process = launchEtcd(command, m, flags, { logFile: `${m.dataDir}.log` });
+      if (m !== undefined) m.process = launchEtcd([...(options.wrapper ?? []), ...command], m, flags, { logFile: `${m.dataDir}.log` });
     },
     kill: killMember,
     stop: async () => {

@@ -76,6 +76,10 @@ export class Network {
     this.#children.push(...all.map((member, at) => launchEtcd(command, member, clusterFlag(all), { gid: groupOf(at) })));
   }
 
+  signal(member: number, signal: NodeJS.Signals): void {
+    this.#children[member]?.kill(signal);
+  }
+
   block(directions: readonly Direction[], verdict: Verdict): void {
     // The firewall's own resets must pass.
     const action = verdict === "drop" ? "drop" : "tcp flags & rst == 0 reject with tcp reset";

@@ -27,6 +27,7 @@ export interface Session {
   readonly signal: AbortSignal;
   /** Aborted once the sick master is paused. */
   readonly paused: AbortSignal;
+  readonly everyMs?: number | undefined;
   /** Records a successful request or a received event. */
   served(): void;
 }
@@ -73,11 +74,11 @@ export function call(subject: Subject, { server, method, path, body, signal }: C
 }
 
 /** Repeats the attempt without a deadline, so that a hanging call is measured as a gap. */
-async function repeat({ signal, served }: Session, attempt: () => Promise<unknown>): Promise<void> {
+async function repeat({ signal, served, everyMs = BEAT_MS }: Session, attempt: () => Promise<unknown>): Promise<void> {
   const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
   while (!signal.aborted) {
     await Promise.race([attempt().then(served, () => {}), aborted]);
-    await wait(BEAT_MS);
+    await wait(everyMs);
   }
 }
 

@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { missingForNodeCluster } from "../../kit/node-cluster.ts";
 
-const MARK = "TRIMAST_CHAOS_ISOLATED";
+export const MARK = "TRIMAST_CHAOS_ISOLATED";
 
-/** This process has a network namespace of its own, with loopback alone. */
+/** This process has a network namespace of its own. */
 export const isIsolated = process.env[MARK] === "1";
 export const canIsolate = (): boolean => missingForNodeCluster() === undefined;
 

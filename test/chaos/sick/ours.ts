@@ -18,7 +18,7 @@ const CONTROLLERS_LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/l
  * Starts three masters and two nodes, and injects faults through the CLI. When run as root, each master gets its own small disk.
  * Nodes with containers change the network of their process, so they need a namespace: see `isolated.ts`.
  */
-export async function startOurs(nodes: "hollow" | "containers" = "hollow"): Promise<Subject> {
+export async function startOurs(nodes: "hollow" | "containers" = "hollow", program = PROGRAM): Promise<Subject> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-sick-"));
   const mounted = NAMES.map((name) => join(directory, name)).filter(mountSmall);
   const remove = (): void => {
@@ -30,7 +30,7 @@ export async function startOurs(nodes: "hollow" | "containers" = "hollow"): Prom
     remove();
   };
   const up = ["up", "--detach", "--no-context", "--ports", "auto", ...nodeFlags(nodes, directory), "--data-dir", directory];
-  await promisify(execFile)(process.execPath, [PROGRAM, ...up]).catch((error) => {
+  await promisify(execFile)(process.execPath, [program, ...up]).catch((error) => {
     remove();
     throw error;
   });

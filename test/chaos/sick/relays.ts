@@ -5,6 +5,8 @@ export class Links {
   readonly ids = new Map<string, number>();
   /** Delays in ms, keyed by "from>to". Infinity holds the bytes back until the link is healed, as TCP does. */
   readonly delays = new Map<string, number>();
+  /** Each chunk is delayed by a random time up to this, in addition. */
+  jitterMs = 0;
   readonly #sockets = new Set<Socket>();
   readonly #servers: { close(): void }[] = [];
 
@@ -29,7 +31,7 @@ export class Links {
     source.on("error", () => {});
     source.on("close", () => void last.then(() => sink.destroy()));
     source.on("data", (chunk) => {
-      const sentMs = performance.now();
+      const sentMs = performance.now() + Math.random() * this.jitterMs;
       last = last.then(async () => {
         while (performance.now() - sentMs < (this.delays.get(way()) ?? 0) && !sink.destroyed)
           await new Promise((done) => setTimeout(done, 10));

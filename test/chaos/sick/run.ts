@@ -14,6 +14,8 @@ export interface SickOptions {
   readonly places?: readonly Place[];
   /** The default is all clients. */
   readonly clients?: readonly string[];
+  /** The pause between the requests of each measured client. */
+  readonly everyMs?: number;
   readonly progress: (line: string) => void;
 }
 
@@ -96,7 +98,7 @@ export async function measure(subject: Subject, sickness: Sickness, patient: Pat
   )) {
     const copies = Array.from({ length: client.copies }, () => new Meter());
     meters.set(name, copies);
-    running.push(...copies.map(({ served }) => client.run({ ...session, served })));
+    running.push(...copies.map(({ served }) => client.run({ ...session, served, everyMs: options.everyMs })));
   }
   const all = [...meters.values()].flat();
   try {
