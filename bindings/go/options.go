@@ -13,6 +13,8 @@ type Options struct {
 	Masters int `json:"masters,omitzero"`
 	// PerMasterAddresses gives each master its own store address, which fails with it. A test of a failover needs this.
 	PerMasterAddresses bool `json:"-"`
+	// EarlySuspicion replaces a paused or cut-off leader before the election timeout. By default the gap is that of etcd.
+	EarlySuspicion bool `json:"earlySuspicion,omitzero"`
 	// Kubernetes is the minor release to serve, such as "1.36".
 	Kubernetes string `json:"kubernetes,omitzero"`
 	// From is a backup of `trimast snapshot save`, whose data the cluster starts with.

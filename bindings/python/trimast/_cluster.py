@@ -13,7 +13,13 @@ from ._driver import Driver, TrimastError
 from ._types import CloneOptions, ClusterOptions, Duration, FaultOptions, StrPath
 
 RECORD_SECONDS_MAX = 60
-PROTOCOL_NAMES = {"node_groups": "nodeGroups", "starts_at": "startsAt", "from_backup": "from", "lasts": "for"}
+PROTOCOL_NAMES = {
+    "early_suspicion": "earlySuspicion",
+    "node_groups": "nodeGroups",
+    "starts_at": "startsAt",
+    "from_backup": "from",
+    "lasts": "for",
+}
 
 
 def to_params(options: Mapping[str, object]) -> dict[str, object]:

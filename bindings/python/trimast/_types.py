@@ -26,6 +26,7 @@ class NodeGroup(TypedDict, total=False):
 class CloneOptions(TypedDict, total=False):
     """A clone inherits its original's data, but runs only the loops and nodes that these options name."""
 
+    early_suspicion: bool
     loops: bool | Sequence[Literal["controllers", "scheduler", "registry"]]
     nodes: int
     node_groups: Sequence[NodeGroup]

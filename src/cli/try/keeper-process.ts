@@ -30,7 +30,7 @@ replaceNodeLookup();
 runCleanupProcess<TemporaryClusterFlags>({
   up: async ({ keepPorts, ...flags }, dataDir, signal) => {
     // `context: false` keeps the temporary cluster out of the user's kubeconfig.
-    const upFlags = { ...flags, dataDir, ...(!keepPorts && { ports: "auto" }), context: false, json: true };
+    const upFlags = { ...flags, dataDir, ...(!keepPorts && { ports: "auto" }), context: false, json: true, isForTests: true };
     // `up` calls its `joined` callback as soon as the masters are serving. `nodes` resolves later, when the nodes have joined.
     const onNodesJoining = (nodes: Promise<void>): void => void nodes.then(() => sendToParent({ kind: "ready" }), reportFailure);
     await (await import("../up/up.ts")).up(upFlags, out, { signal, joined: onNodesJoining }).catch(reportFailure);

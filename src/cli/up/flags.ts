@@ -19,6 +19,8 @@ export interface UpFlags extends SettingFlags {
   readonly restart?: boolean;
   /** If false, no context is added to the user's kubeconfig. */
   readonly context?: boolean;
+  /** `trimast run` sets this, because a client under test should meet the gap that etcd would leave. It is not a flag. */
+  readonly isForTests?: boolean;
 }
 
 /** Throws for invalid or conflicting flags. The parsed values are not needed here. */
@@ -32,7 +34,11 @@ export function checkFlags(flags: UpFlags): void {
 }
 
 export const readUpSettings = (flags: UpFlags): UpSettings => ({
-  resolve: (stored) => resolveUpSettings(flags, stored),
+  resolve: async (stored) => {
+    const resolved = await resolveUpSettings(flags, stored);
+    const { spec } = resolved;
+    return flags.isForTests ? { ...resolved, spec: { ...spec, store: { earlySuspicion: false, ...spec.store } } } : resolved;
+  },
   specifiesMasters: hasConfigOrMastersOption(flags),
   wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env)),
   listen: readFlagOrEnv(flags.listen, "listen", process.env),

@@ -5,7 +5,7 @@ import type { Keys as KeyDefinitions } from "./key.ts";
 import { MASTER_KEY_DEFINITIONS, SPEC_KEY_DEFINITIONS } from "./keys.ts";
 import type { ClusterSpec, MasterSpec } from "./spec.ts";
 import { deriveRoles } from "./spec.ts";
-import { DEFAULT_STORE } from "./store-keys.ts";
+import { DEFAULT_STORE, usesEarlySuspicion } from "./store-keys.ts";
 import { duration } from "./values.ts";
 
 // This module lists a cluster's effective configuration, including defaults, under the key names of the configuration
@@ -100,7 +100,8 @@ function listMasterKeys(master: MasterSpec): readonly EffectiveKey[] {
 /** Lists all keys by their names in the configuration file. */
 export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
   const [firstMaster] = spec.masters;
-  const store = { ...DEFAULT_STORE, ...spec.store, autoCompaction: compactionValues(spec) };
+  const earlySuspicion = usesEarlySuspicion(spec.store) ? spec.store.earlySuspicion : false;
+  const store = { ...DEFAULT_STORE, ...spec.store, earlySuspicion, autoCompaction: compactionValues(spec) };
   // The file has the TLS settings and the listener settings (`serving`, such as the allowed hosts) once for the whole cluster,
   // whereas the `ClusterSpec` has them for each master. Take them from the first master.
   const values = {

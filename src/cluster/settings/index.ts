@@ -79,7 +79,7 @@ export {
   type ServiceCommand,
   type ServingSettings,
 } from "./spec.ts";
-export { DEFAULT_STORE, STORE, type StoreSettings } from "./store-keys.ts";
+export { DEFAULT_STORE, STORE, type StoreSettings, usesEarlySuspicion } from "./store-keys.ts";
 export { forMaster } from "./tls.ts";
 export { tlsFiles } from "./tls-files.ts";
 export { listCertificateWarnings, throwIfTlsRestrictionsDiffer } from "./tls-restrictions.ts";

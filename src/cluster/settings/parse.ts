@@ -193,5 +193,6 @@ function storeOf(part: Part<typeof STORE> | undefined): StoreSettings {
     );
   if (part.values.earlySuspicion === true && part.values.leaseReads === true)
     throw part.refuse("earlySuspicion cannot be combined with leaseReads: a silent leader may still serve reads from its lease");
-  return { ...DEFAULT_STORE, ...part.values, heartbeatMs };
+  const hasOwnTiming = part.values.heartbeatMs !== undefined || part.values.electionMs !== undefined;
+  return { ...DEFAULT_STORE, ...(hasOwnTiming && { earlySuspicion: false }), ...part.values, heartbeatMs };
 }

@@ -14,7 +14,7 @@ export const etcd = <T>(name: string, form: FlagForm<T>, more: Omit<EtcdFlag<T>,
 /** A flag that older releases of etcd call experimental. */
 export const onceExperimental = <T>(name: string, form: FlagForm<T>): EtcdFlag<T> => ({ names: [name, `experimental-${name}`], form });
 
-/** Every key has a default here, and so has every setting. The member's own are the same (test/cluster/config.test.ts): to know them from there
+/** Every key but `earlySuspicion` has a default here. The member's own are the same (test/cluster/config.test.ts): to know them from there
  *  would load a store into programs that only start processes. */
 export const STORE = {
   token: key({
@@ -39,8 +39,11 @@ export const STORE = {
   }),
   earlySuspicion: key({
     type: value.boolean,
-    default: false,
-    about: "followers replace a frozen or cut-off leader when its heartbeat is unusually late, before the election timeout",
+    assumed: true,
+    about:
+      "followers replace a frozen or cut-off leader before the election timeout. It is off by default in `trimast run` and `trimast etcd`, " +
+      "and if heartbeat, electionTimeout or leaseReads is set",
+    etcd: etcd("early-suspicion", flag.boolean, { default: "false" }),
   }),
   keepEntries: key({
     key: "snapshotCatchupEntries",
@@ -140,4 +143,9 @@ type AllOfStore = Settings<typeof STORE>;
 /** A cluster.json that an earlier release stored may lack these. */
 type Added = "corruptCheckMs" | "initialCorruptCheck" | "earlySuspicion";
 export type StoreSettings = Omit<AllOfStore, Added> & Partial<Pick<AllOfStore, Added>>;
-export const DEFAULT_STORE: AllOfStore = defaultsOf(STORE);
+const { earlySuspicion: _dependsOnTiming, ...WITH_DEFAULTS } = STORE;
+export const DEFAULT_STORE: Omit<AllOfStore, "earlySuspicion"> = defaultsOf(WITH_DEFAULTS);
+
+/** A changed timing turns the default off, also in settings that an earlier release has stored. */
+export const usesEarlySuspicion = ({ earlySuspicion, heartbeatMs, electionMs, leaseReads }: StoreSettings): boolean =>
+  earlySuspicion ?? (heartbeatMs === DEFAULT_STORE.heartbeatMs && electionMs === DEFAULT_STORE.electionMs && !leaseReads);

@@ -24,7 +24,7 @@ type Flags = Readonly<Record<string, FlagKind>>;
 const flagsOf = (keys: Keys): Flags =>
   Object.fromEntries(Object.values(keys).flatMap(({ etcd }) => (etcd?.names ?? []).map((name) => [name, etcd?.form.kind ?? "string"])));
 
-/** etcd's flags that do here what they do there. */
+/** etcd's flags that do here what they do there, and Trimast's own --early-suspicion. */
 export const SUPPORTED: Flags = {
   ...flagsOf({ ...STORE, ...AUTO_COMPACTION, ...SERVING }),
   ...flagsOf(TLS),

@@ -31,6 +31,8 @@ export interface OpenOptions {
   readonly join?: boolean;
   /** How long revisions are kept before they are compacted, such as "1h". In any case, old ones go when the store nears its quota. */
   readonly history?: string;
+  /** Replaces a frozen or cut-off leader before the election timeout. Set it only if the members' processes never block for long. */
+  readonly earlySuspicion?: boolean;
   /** Aborts the wait for a quorum. */
   readonly signal?: AbortSignal;
 }
@@ -53,8 +55,8 @@ const { requireObject, requireBoolean, requireString, optionsObject, withDefault
 export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
   const options = readOptions(requireObject(input, OPTIONS_PATH), OPTIONS_PATH);
   const { history: retentionMs, peers, name = SINGLE_MEMBER_NAME, signal } = options;
-  const store =
-    retentionMs === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs } as const };
+  const compaction = retentionMs === undefined ? {} : { autoCompaction: { kind: "periodic", retentionMs } as const };
+  const store = { ...DEFAULT_STORE, ...compaction, earlySuspicion: options.earlySuspicion };
   // Each member is configured as a master (a control-plane process) that runs only the store.
   const masters = peers === undefined ? [buildSingleMember(options)] : buildReplicatedMembers(options, peers);
   const [exposedUrl] = findExposedUrls(masters);
@@ -106,6 +108,7 @@ const readOptions = optionsObject({
   tls: optional(optionsObject({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
   join: withDefault(requireBoolean, false),
   history: optional((value, path) => parseDuration(requireString(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
+  earlySuspicion: withDefault(requireBoolean, false),
   signal: readSignal,
 });
 type Options = ReturnType<typeof readOptions>;

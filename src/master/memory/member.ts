@@ -68,6 +68,10 @@ export interface MemoryMember {
 }
 
 type QuotaSettings = Partial<Pick<MemberConfig, "quotaBytes" | "compactsNearQuota">>;
+interface MemberSettings extends QuotaSettings, Pick<MemberConfig, "earlySuspicion"> {
+  readonly memberNumber: number;
+  readonly memberCount: number;
+}
 
 /** Opens a single-member cluster. */
 export function openInMemory(
@@ -82,7 +86,7 @@ export function openInMemory(
 export async function openMember(
   files: MemoryFiles,
   { clock, random, net }: Pick<Host, "clock" | "random" | "net">,
-  { memberNumber, memberCount, ...quota }: QuotaSettings & { readonly memberNumber: number; readonly memberCount: number },
+  { memberNumber, memberCount, earlySuspicion = false, ...quota }: MemberSettings,
 ): Promise<MemoryMember> {
   const { store, log, disk, isFirstStart } = files;
   files.isFirstStart = false;
@@ -97,6 +101,7 @@ export async function openMember(
       ...(quota.compactsNearQuota && { isInMemory: true, keepEntries: 1 }),
       heartbeatMs: MEMBER_LIMITS.HEARTBEAT_MS,
       electionMs: MEMBER_LIMITS.ELECTION_MS,
+      earlySuspicion,
       name: self.name,
       id: self.id,
       clusterId: clusterId(CLUSTER_ID),

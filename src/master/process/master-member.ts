@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { findStoreFolder } from "../../cluster/directory/index.ts";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
-import { type MasterSpec, VERSION } from "../../cluster/settings/index.ts";
+import { type MasterSpec, usesEarlySuspicion, VERSION } from "../../cluster/settings/index.ts";
 import { noteRefusedUser } from "../../faults/store/index.ts";
 import { type Bytes, check } from "../../lib/base/index.ts";
 import type { Host, Net } from "../../lib/host/index.ts";
@@ -139,6 +139,7 @@ export function memberConfig(
 ): MemberConfig {
   return {
     ...options.cluster.store,
+    earlySuspicion: usesEarlySuspicion(options.cluster.store),
     name: spec.name,
     id: identity.id,
     clusterId: identity.clusterId,

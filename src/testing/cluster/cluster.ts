@@ -98,13 +98,11 @@ async function startComponents(
   let nodes: RunningNodes | undefined;
   // The `loops` option selects the control loops to run: the built-in controllers and the scheduler. `true` selects all.
   const loops = options.loops === true ? LOOPS : options.loops || [];
-  const release = resolveRelease(options, sourceSnapshot);
-  const isFromBackup = sourceSnapshot?.isFromBackup === true;
+  const inherited = resolveInherited(options, sourceSnapshot);
   const masters = await Masters.start(resolveMasterCount(options, sourceSnapshot), sourceSnapshot?.store, {
     world,
     loops,
-    release,
-    isFromBackup,
+    ...inherited,
     injector,
     // The API server uses this to connect to the nodes, which are started later.
     dial: dialNodes(() => nodes, world.dial),
@@ -164,7 +162,7 @@ async function startComponents(
     store,
     masters,
     injector,
-    takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters, { isPerMaster, release, isFromBackup })),
+    takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters, { isPerMaster, ...inherited })),
   };
 }
 
@@ -222,6 +220,13 @@ async function captureSnapshot(masters: Masters, settings: Omit<ClusterSnapshot,
   const storeCopy = await source.store.copyStore();
   return { store: storeCopy, masters: masters.count, ...settings };
 }
+
+/** Returns the settings that a clone takes from its original. */
+const resolveInherited = (options: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined) => ({
+  release: resolveRelease(options, sourceSnapshot),
+  isFromBackup: sourceSnapshot?.isFromBackup === true,
+  earlySuspicion: options.earlySuspicion ?? sourceSnapshot?.earlySuspicion ?? false,
+});
 
 function resolveRelease({ kubernetes }: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined): KubernetesRelease {
   if (sourceSnapshot !== undefined && kubernetes !== undefined && kubernetes !== sourceSnapshot.release.name)

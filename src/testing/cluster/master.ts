@@ -28,6 +28,7 @@ export interface SharedDependencies {
   readonly loops: readonly Loop[];
   readonly release: KubernetesRelease;
   readonly isFromBackup: boolean;
+  readonly earlySuspicion: boolean;
   /** Injects faults into clients' requests. */
   readonly injector: Injector;
   /** Opens the API server's outgoing connections, for example to webhooks. */

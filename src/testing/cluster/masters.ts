@@ -282,7 +282,7 @@ export class Masters {
     const store = await openMember(
       slot.files,
       { clock, random, net: this.#net.host(slot.name, clock) },
-      { memberNumber: slot.number, memberCount: this.count },
+      { memberNumber: slot.number, memberCount: this.count, earlySuspicion: this.#shared.earlySuspicion },
     );
     slot.instance = new MasterInstance(slot.name, store, { clock, random }, this.#shared);
     if (this.#isStopped) return this.#kill(slot);

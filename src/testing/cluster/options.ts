@@ -7,6 +7,7 @@ import type { FailoverOptions } from "./types.ts";
 
 const OPTIONS = [
   "masters",
+  "earlySuspicion",
   "loops",
   "nodes",
   "nodeGroups",
@@ -20,7 +21,7 @@ const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
 
 /** Throws for an invalid value and for an unknown option. */
 export function checkOptions(options: Partial<FailoverOptions>): void {
-  const { masters, loops, nodes, kubernetes, apply, from, addresses } = options;
+  const { masters, earlySuspicion, loops, nodes, kubernetes, apply, from, addresses } = options;
   if (kubernetes !== undefined && findRelease(kubernetes) === undefined)
     throw new RangeError(
       `kubernetes must be ${SERVED_RELEASES.map(({ name }) => `"${name}"`).join(" or ")}, not ${encodeJson(kubernetes)}`,
@@ -28,6 +29,8 @@ export function checkOptions(options: Partial<FailoverOptions>): void {
   if (addresses !== undefined && addresses !== "per-master")
     throw new RangeError(`addresses must be "per-master", or left out for a shared address, not ${JSON.stringify(addresses)}`);
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${encodeJson(masters)}`);
+  if (earlySuspicion !== undefined && typeof earlySuspicion !== "boolean")
+    throw new TypeError(`earlySuspicion must be true or false, not ${encodeJson(earlySuspicion)}`);
   if (nodes !== undefined && !(Number.isSafeInteger(nodes) && nodes >= 0))
     throw new RangeError(`nodes must be a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
   checkNodeGroups(options.nodeGroups ?? []);

@@ -6,6 +6,7 @@ export interface ClusterSnapshot {
   readonly store: MemoryStore;
   readonly masters: number;
   readonly isPerMaster: boolean;
+  readonly earlySuspicion?: boolean;
   readonly release: KubernetesRelease;
   /** True if the data began as a backup, also for clones. */
   readonly isFromBackup: boolean;

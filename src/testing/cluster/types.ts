@@ -17,6 +17,8 @@ export interface ClusterOptions {
    * many as its original.
    */
   readonly masters?: number;
+  /** Replaces a paused or cut-off leader before the election timeout, as `trimast up` does. By default the gap is that of etcd. */
+  readonly earlySuspicion?: boolean;
   /**
    * The control loops to run, which are the built-in controllers and the scheduler. `true` starts all of them. By default none run, so
    * only the test changes objects.

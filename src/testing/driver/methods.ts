@@ -68,6 +68,7 @@ const NODE_SETTINGS = {
 
 const CLUSTER_OPTIONS = {
   masters: integer,
+  earlySuspicion: boolean,
   loops: (value, path) => (typeof value === "boolean" ? value : listOf(oneOf(LOOPS))(value, path)),
   nodes: countUpTo(HOLLOW_NODES_MAX),
   nodeGroups: listOf(object({ count: countUpTo(HOLLOW_NODES_MAX) }, NODE_SETTINGS)),

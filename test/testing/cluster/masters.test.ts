@@ -236,3 +236,15 @@ test("an unknown option of a clone, and a wrong master, get an error", async () 
   await expect(cluster.start("m1")).rejects.toThrow("m1 is running");
   await expect(cluster.partition("m1")).rejects.toThrow("more than one master");
 });
+
+test.each([
+  [{}, "timeout"],
+  [{ earlySuspicion: true }, "suspected"],
+])("with the options %j, the followers of a clone lose a paused leader with the reason %s", async (options, reason) => {
+  await using original = await startCluster({ masters: 3, time: "virtual", ...options });
+  await using cluster = await original.clone();
+  await cluster.advance("1s");
+  await cluster.pause("leader");
+  await cluster.advance("3s");
+  expect(cluster.raft().events).toContainEqual(expect.objectContaining({ kind: "leaderLost", reason }));
+});
