@@ -22,7 +22,7 @@ const START_RULES = [
 /** For each scenario, what must happen, and seeds in which all of it does. `npm run sim -- SCENARIO --cover` finds such seeds. */
 export const COVERAGE = {
   safety: {
-    seeds: [1, 2, 3, 4, 5, 6, 8, 9, 10, 12, 16, 17, 23, 24, 26, 27, 46, 54, 65],
+    seeds: [1, 2, 3, 4, 5, 6, 8, 9, 12, 16, 23, 24, 26, 27, 38, 43, 54, 65, 76],
     required: [
       ...["crash", "leaderCrash", "powerCut", "crashAtDiskCall", "crashInStart", "crashInInstallation", "cleanStop", "pause"],
       ...["partition", "reset", "isolatedLeader", "diskError", "slowLink", "hungDisk", "membership", "release", "tornWrite", "demotion"],

@@ -50,7 +50,7 @@ test.each([
 });
 
 test("a burst on links that have just narrowed to 200 kB/s causes no election, and reads are quick again once it has passed", async () => {
-  const { world, leader, follower, shape, put, outcome } = await cluster({ keepEntries: 5_000 });
+  const { world, leader, follower, shape, put, outcome } = await cluster({ keepEntries: 5_000 }, 2);
   const { term } = leader.member.status;
   await put(leader, "k", 500_000);
   shape(leader, { delayMs: 1, bytesPerMs: 200 });

@@ -138,7 +138,7 @@ export const RECOVERY_BUGS = {
   },
   damagedLeaderStays: {
     says: "a leader that finds damage while it sends a snapshot only logs it",
-    seed: 10,
+    seed: 70,
     caughtAs: /has read damaged data, and goes on/,
     backend: (backend) => {
       const snapshot = backend.snapshot.bind(backend);
@@ -158,7 +158,7 @@ export const RECOVERY_BUGS = {
   },
   replacementStuck: {
     says: "after one snapshot that could not be written, all later ones are refused",
-    seed: 8,
+    seed: 6,
     caughtAs: NOT_WHOLE,
     backend: (backend) => {
       const begin = backend.beginReplace.bind(backend);
@@ -191,7 +191,7 @@ export const RECOVERY_BUGS = {
   },
   renewalForgotten: {
     says: "a new leader goes by a lease's remaining time before it has applied its predecessor's entries",
-    seed: 12,
+    seed: 5,
     caughtAs: /though it was promised until/,
     member: ({ lessor }) => {
       const follow = lessor.follow.bind(lessor);
@@ -249,7 +249,7 @@ export const RECOVERY_BUGS = {
   },
   wipedMemberAdmitted: {
     says: "a member whose directory was emptied or put back from a copy is admitted under its old id",
-    seed: 42,
+    seed: 12,
     caughtAs: /takes part, though its directory was replaced/,
     guard: (parts) => ({
       ...parts,
@@ -268,7 +268,7 @@ export const RECOVERY_BUGS = {
   },
   objectionKeepsVote: {
     says: "a vote with an objection is not used up",
-    seed: 76,
+    seed: 94,
     caughtAs: /votes twice/,
     skipsSyncCheck: true,
     raft: (config, start) => createCore(config, start, { objectionKeepsVote: true }),

@@ -80,9 +80,10 @@ test("a leader that a majority confirmed moments ago renews at once, and soon as
     return told;
   };
   expect(isAtOnce()).toBe(false);
-  await world.run(world.nowMs + 20);
+  // Without a condition, a run goes on to the first event after its limit, which may be much later.
+  await world.run(world.nowMs + 20, () => present(old.member).surelyLeads);
   expect(isAtOnce()).toBe(true);
-  await world.run(world.nowMs + 200);
+  await world.run(world.nowMs + 200, () => !present(old.member).surelyLeads);
   expect(isAtOnce()).toBe(false);
 });
 

@@ -9,7 +9,7 @@ export const createFoundingRaft: typeof createRaft = (config, start) => {
   const raft = createRaft(
     {
       ...config,
-      // The first pre-votes are sent before the links are open, and get lost. Pre-votes do not raise the term.
+      // A first pre-vote may be lost while the other members open. Pre-votes do not raise the term.
       get leaderlessRetryTicks() {
         return readTerm() === start.hardState.term ? 1 : config.leaderlessRetryTicks;
       },

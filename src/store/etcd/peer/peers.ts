@@ -39,7 +39,7 @@ import {
   SECOND_PROCESS,
   seenTagField,
 } from "./hello.ts";
-import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.ts";
+import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, EARLY_VOTE_MS_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.ts";
 
 export interface PeerHandlers {
   /** Raft messages of a known member of this cluster, well formed. */
@@ -129,6 +129,8 @@ interface Peer {
   upSinceMs: number;
   /** The last hello received from the peer's address. */
   hello: Hello | undefined;
+  /** The latest pre-votes and answers that were sent before the first link came up. */
+  earlyVotes?: { readonly messages: readonly Message[]; readonly atMs: number } | undefined;
   /** The start that responded to the last dial, if it contradicts the recorded one. The next hello notifies the peer of that. */
   denied?: Start | undefined;
   /** True if the peer's response to the last dial reported this member's removal. */
@@ -262,6 +264,8 @@ export class Peers {
     }
     for (const [to, list] of byPeer) {
       const peer = this.#peers.get(to);
+      if (peer !== undefined && peer.hello === undefined)
+        peer.earlyVotes = { messages: list.filter(isPreVote), atMs: this.#options.clock.monotonicMs() };
       for (const { kind } of peer ? list : []) peer?.messages.set(kind, (peer.messages.get(kind) ?? 0) + 1);
       if (!peer || !batchesOf(list).every((batch) => this.#sendBytes(peer, batchFrame(batch)))) this.#options.handlers.unreachable(to);
     }
@@ -472,6 +476,9 @@ export class Peers {
     peer.redialMs = REDIAL_MS_MIN;
     peer.toldReason = "";
     peer.upSinceMs = this.#options.clock.monotonicMs();
+    // The first campaign begins before the links are up. Without these messages, it would wait for its next try.
+    if (peer.earlyVotes !== undefined && peer.upSinceMs - peer.earlyVotes.atMs <= EARLY_VOTE_MS_MAX) this.send(peer.earlyVotes.messages);
+    peer.earlyVotes = undefined;
     this.#options.handlers.connected(peer.id);
   }
 
@@ -609,6 +616,7 @@ export class Peers {
   }
 }
 
+const isPreVote = (message: Message): boolean => (message.kind === "vote" || message.kind === "voteAnswer") && message.preVote;
 const isCut = ({ fault }: Peer): boolean => fault?.drop === true;
 
 function closeLinks({ state, incoming }: Peer): void {
