@@ -70,7 +70,9 @@ function take(s: State, m: Append, entries: readonly Entry[]): void {
   const commitAdvanced = commitVerified(s, m.commit);
   // The append only carried a commit index for entries that we acknowledged before: an answer would carry nothing new.
   if (entries.length === 0 && commitAdvanced && alreadyVerified) return;
-  acknowledge(s, last);
+  // Earlier acknowledgements may have been lost. Without this, a leader that probes would send those entries again.
+  const hasMoreOfThisLeader = entries.length === 0 && log.termAt(s.verified) === s.term;
+  acknowledge(s, hasMoreOfThisLeader ? s.verified : last);
 }
 
 function reportDiscarded({ log, out, term }: State, firstIndex: number, { bySnapshot }: { readonly bySnapshot: boolean }): void {

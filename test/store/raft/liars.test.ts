@@ -95,3 +95,13 @@ describe("messages are input: what cannot be true is ignored", () => {
     expect(s.raft.status().commit).toBe(3);
   });
 });
+
+test.each([
+  { name: "all that it has from this leader", terms: [5, 5, 5], match: 3 },
+  { name: "only the probed entry if the rest is of an earlier term", terms: [4, 4, 4], match: 1 },
+])("after lost acknowledgements, a follower answers a probe with $name", ({ terms, match }) => {
+  const s = new Single({ term: 1 });
+  s.append(2, 5, { prev: [0, 0], terms });
+  const { sendNow, sendAfterPersist } = s.append(2, 5, { prev: [1, terms[0] ?? 0], terms: [] });
+  expect([...sendNow, ...sendAfterPersist]).toMatchObject([{ kind: "appendAccepted", match }]);
+});
