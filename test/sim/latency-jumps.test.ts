@@ -49,16 +49,23 @@ test.each([
   expect(followerRead).toBeLessThan(WAIT_MS_MAX);
 });
 
-test("a burst on links that have just narrowed to 200 kB/s causes no election, and reads are quick again once it has passed", async () => {
-  const { world, leader, follower, shape, put, outcome } = await cluster({ keepEntries: 5_000 }, 2);
-  const { term } = leader.member.status;
-  await put(leader, "k", 500_000);
-  shape(leader, { delayMs: 1, bytesPerMs: 200 });
-  const request = putRequest({ key: utf8("k"), value: new Uint8Array(10_000) });
-  const burst = () => Promise.all(Array.from({ length: 80 }, () => leader.api.put({}, request)));
-  expect((await outcome(burst())).error).toBeUndefined();
-  const second = burst();
-  await world.run(world.nowMs + 100);
-  expect(await outcome(Promise.all([leader, follower].map(({ member }) => member.readable({}))), 2_000)).toHaveLength(2);
-  expect([(await outcome(second)).error, leader.member.status.term]).toEqual([undefined, term]);
-});
+// The leader may hand over, because its own links are the slow ones.
+test.each([2, 8, 9])(
+  "a burst on links that have just narrowed to 200 kB/s causes no timeout, and reads are quick again once it has passed: seed %i",
+  async (seed) => {
+    const { world, nodes, leader, follower, shape, put, outcome } = await cluster({ keepEntries: 5_000 }, seed);
+    const { term } = leader.member.status;
+    await put(leader, "k", 500_000);
+    shape(leader, { delayMs: 1, bytesPerMs: 200 });
+    const request = putRequest({ key: utf8("k"), value: new Uint8Array(10_000) });
+    const burst = () => Promise.all(Array.from({ length: 80 }, () => leader.api.put({}, request)));
+    expect((await outcome(burst())).error).toBeUndefined();
+    const second = burst();
+    await world.run(world.nowMs + 100);
+    expect(await outcome(Promise.all([leader, follower].map(({ member }) => member.readable({}))), 2_000)).toHaveLength(2);
+    expect((await outcome(second)).error).toBeUndefined();
+    // Only a transfer begins without a pre-vote.
+    const events = nodes.flatMap(({ member }) => member.history.report().events);
+    expect(events.filter((event) => event.kind === "campaign" && event.preVote && event.term > term)).toEqual([]);
+  },
+);

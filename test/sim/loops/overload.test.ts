@@ -80,7 +80,8 @@ const withDisks = (leader: (node: Node) => void, followersMs: readonly number[])
   for (const [i, node] of followers.entries()) node.latency.slow(followersMs[i] ?? 0);
   await stage.sleep(3_000);
   leader(first);
-  await stage.sleep(9_000);
+  // With such slow disks, the election alone can take 3 s.
+  await stage.sleep(15_000);
   expect(stage.leader === first, "the leader stayed").toBe(false);
   for (const node of stage.nodes) node.latency.heal();
 };
