@@ -15,13 +15,14 @@ class Server {
   readonly calls: string[] = [];
   probes = 0;
   fromMs = 0;
+  roundTripMs = 1;
   hasLeader = true;
   role: { term: number; isLeader: boolean } | undefined;
   constructor(name: string) {
     this.name = name;
   }
   later(run: () => void): { cancel(): void } {
-    return clock.after(Math.max(1, this.fromMs - clock.monotonicMs()), run);
+    return clock.after(Math.max(this.roundTripMs, this.fromMs - clock.monotonicMs()), run);
   }
   close(): void {}
 }
@@ -47,7 +48,7 @@ function world(...names: readonly string[]) {
     new UnaryCall({ endpoints, clock, isIdempotent: what === "read", context: {}, remainingMs: leftMs, send }, (o) => outcomes.push(o));
     return outcomes;
   };
-  return { servers: servers as [Server, Server, Server], call };
+  return { servers: servers as [Server, Server, Server], call, endpoints };
 }
 
 test("a first write goes past a silent endpoint, which never sees it", async () => {
@@ -160,4 +161,32 @@ test.each([
   ["a follower during an election", { wasLeader: false, laterTerm: 2 }],
 ])("a short stall of %s fails no write", async (_name, stall) => {
   expect(await stallFirstEndpoint(stall)).toEqual({ early: [], outcomes: [{ response: "a" }, { response: "a" }], sent: [3, 0, 0] });
+});
+
+test("a distant leader that hands over fails no write", async () => {
+  const { servers, call } = world("a", "b", "c");
+  Object.assign(servers[0], { roundTripMs: 300, role: { term: 1, isLeader: true } });
+  const writes = [];
+  for (let ms = 0; ms < 3_000; ms += 50) {
+    if (ms === 1_500) for (const server of servers) server.role = { term: 2, isLeader: server.name === "b" };
+    writes.push(call("write"));
+    await vi.advanceTimersByTimeAsync(50);
+  }
+  await vi.advanceTimersByTimeAsync(PROMISE_MS);
+  expect(writes.flat()).toEqual(writes.map(() => ({ response: "a" })));
+});
+
+test("a replaced leader is no longer suspect once it has passed its probe", async () => {
+  const { servers, call, endpoints } = world("a", "b");
+  const first = endpoints.current;
+  servers[0].role = { term: 1, isLeader: true };
+  servers[1].role = { term: 2, isLeader: true };
+  call("write");
+  await vi.advanceTimersByTimeAsync(50);
+  servers[0].fromMs = clock.monotonicMs() + 500;
+  call("write");
+  await vi.advanceTimersByTimeAsync(400);
+  const whileSilent = endpoints.isSuspect(first);
+  await vi.advanceTimersByTimeAsync(200);
+  expect([whileSilent, endpoints.isSuspect(first)]).toEqual([true, false]);
 });

@@ -162,10 +162,7 @@ export class Connection implements Calls {
 
   #readRole(client: grpc.Client): Promise<Role | undefined> {
     const readStatus = (context: CallContext) => this.#callUnowned(client, { method: MaintenanceService.status, context, request: {} });
-    return this.asSomebody({ deadlineMonotonicMs: this.#nowMs() + PROBE_TIMEOUT_MS }, readStatus).then(
-      ({ header, leader, raftTerm }) => ({ term: raftTerm, isLeader: leader === header?.memberId }),
-      () => undefined,
-    );
+    return this.asSomebody({ deadlineMonotonicMs: this.#nowMs() + PROBE_TIMEOUT_MS }, readStatus).then(roleOf, () => undefined);
   }
 
   #callUnowned<Q, A>(client: grpc.Client, request: Request<Q, A>): Promise<A> {
@@ -317,6 +314,19 @@ export class Connection implements Calls {
     return deadlineMonotonicMs === undefined ? undefined : Math.max(0, deadlineMonotonicMs - this.#nowMs());
   }
 }
+
+export const roleOf = ({
+  header,
+  leader,
+  raftTerm,
+}: {
+  header?: { memberId: bigint } | undefined;
+  leader: bigint;
+  raftTerm: number;
+}): Role => ({
+  term: raftTerm,
+  isLeader: leader === header?.memberId,
+});
 
 /** Other errors, such as for missing credentials, show that the member is serving. */
 function isUnfit(error: unknown): boolean {

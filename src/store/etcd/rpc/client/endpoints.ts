@@ -3,6 +3,7 @@ import {
   FAILOVER_GRACE_MS,
   LEADER_PROBING_MS,
   LEADER_SILENT_MS,
+  LEADER_SILENT_PROBES,
   PROBE_EVERY_MS,
   PROBE_RESULT_TTL_MS,
   PROBE_RETRY_MS,
@@ -35,7 +36,7 @@ interface TrackedEndpoint<Channel> extends Endpoint<Channel> {
   /** One callback for each call or stream on this endpoint, to be run when the client fails over. */
   readonly failoverCallbacks: Set<() => void>;
   probingSinceMs: number | undefined;
-  lastProbe: { readonly isHealthy: boolean; readonly atMs: number } | undefined;
+  lastProbe: { readonly isHealthy: boolean; readonly atMs: number; readonly tookMs: number } | undefined;
   role: Role | undefined;
   roleRequestedMs: number;
   /** True if this endpoint fell silent as the leader, and another one serves in a later term. It ends with the pending probe. */
@@ -49,7 +50,7 @@ const hasOpenCalls = ({ failoverCallbacks }: TrackedEndpoint<unknown>): boolean 
  *
  * While the client has calls, it probes the endpoints that they use. An endpoint becomes suspect if its probe fails or is overdue. All
  * endpoints are then probed, and the client fails over to the first that passes. There is thus no failover if no endpoint has a quorum.
- * A leader is left sooner, because a later term at another endpoint proves that it was not merely slow.
+ * A leader is left sooner if its probe takes much longer than usual, and another endpoint serves in a later term.
  * This class sends no probes while the client is idle, or has a single endpoint.
  */
 export class Endpoints<Channel extends { close(): void }> {
@@ -203,7 +204,8 @@ export class Endpoints<Channel extends { close(): void }> {
   }
 
   #isSilentLeader(tracked: TrackedEndpoint<Channel>): boolean {
-    return tracked.role?.isLeader === true && this.pendingProbeMs(tracked) >= LEADER_SILENT_MS;
+    const silentMs = Math.max(LEADER_SILENT_MS, LEADER_SILENT_PROBES * (tracked.lastProbe?.tookMs ?? 0));
+    return tracked.role?.isLeader === true && this.pendingProbeMs(tracked) >= silentMs;
   }
 
   #sendDueProbes(): void {
@@ -223,9 +225,9 @@ export class Endpoints<Channel extends { close(): void }> {
   async #probe(tracked: TrackedEndpoint<Channel>): Promise<void> {
     tracked.probingSinceMs = this.#nowMs();
     const isHealthy = await this.#options.probe(tracked.channel);
+    tracked.lastProbe = { isHealthy, atMs: this.#nowMs(), tookMs: this.pendingProbeMs(tracked) };
     tracked.probingSinceMs = undefined;
     tracked.isReplaced = false;
-    tracked.lastProbe = { isHealthy, atMs: this.#nowMs() };
     if (this.#isClosed) return;
 
     if (isHealthy) this.#replaceSuspectsWith(tracked);

@@ -15,6 +15,8 @@ export const SUSPECT_AFTER_MS = 750;
 export const LEADER_PROBING_MS = 200;
 /** If a probe of the leader gets no response for this long, the client checks whether the other members have elected a new one. */
 export const LEADER_SILENT_MS = 180;
+/** On a slow link, that time is at least this multiple of the previous probe's duration. */
+export const LEADER_SILENT_PROBES = 3;
 /** How often the client reads the role of the endpoint in use. */
 export const ROLE_EVERY_MS = 1_000;
 /** Deadline of a probe. It must outlast a round trip over the slowest link that still works. */
