@@ -4,6 +4,7 @@ import {
   changedKeys,
   checkWeakenedSettings,
   componentSettings,
+  DEFAULT_STORE,
   defaultClusterSpec,
   defaultConfigPath,
   deriveRoles,
@@ -188,7 +189,6 @@ const COPIED_SETTINGS: readonly string[] = [
   "dualStack",
   "encryptionConfig",
   "seccompDefault",
-  "store",
 ] satisfies readonly (keyof ClusterSpec)[];
 
 /** Determines the settings of a copy, which is an independent cluster with the backup's data. It has no side effects. */
@@ -197,7 +197,9 @@ export function planCopy({ backup, requested }: Pick<PlanInput, "backup" | "requ
   const { spec, isFromFile, origin } = requested ?? defaultRequest(isMastersCount(savedCount) ? savedCount : DEFAULT_MASTER_COUNT);
   const saved = Object.entries(backup?.spec ?? {});
   const copied = Object.fromEntries(saved.filter(([key]) => COPIED_SETTINGS.includes(key)));
-  const inherited: SettingsLayer = backup === undefined ? {} : { roles: deriveRoles(backup.spec), nodes: 0, ...copied };
+  // Each kind of cluster has its own default for early suspicion, and the copy may be of another kind than its original.
+  const { earlySuspicion: _earlySuspicion, ...store }: ClusterSpec["store"] = backup?.spec.store ?? DEFAULT_STORE;
+  const inherited: SettingsLayer = backup === undefined ? {} : { roles: deriveRoles(backup.spec), nodes: 0, ...copied, store };
   const plan = resolveSpec({ command: "up", wantsAutoPorts: true, requested: spec, isFromFile, inherited });
   const dropped = saved.flatMap(([key]) => (key in CLUSTER_WIDE_SETTINGS && !(key in plan.spec) ? [nameInFile(key)] : []));
   if (backup?.spec.masters[0]?.tls !== undefined && plan.spec.masters[0]?.tls === undefined) dropped.push("tls");
