@@ -65,6 +65,15 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
     await until("it runs", async () => (await api.request("GET", `${NAMESPACE}/pods/${name}`)).text.includes('"phase":"Running"'));
   }
 
+  test("each master names itself on request, and no silent leader while all are healthy", async () => {
+    const readNames = async (name: string, headers: Record<string, string>) => {
+      const response = await api.requestAt(serverOf(name), "GET", "/readyz", undefined, headers);
+      return [response.headers["trimast-master"], response.headers["trimast-silent-leader"]];
+    };
+    await until("m2 suspects no leader", async () => (await readNames("m2", { "trimast-master": "?" }))[1] === undefined);
+    expect([(await readNames("m2", { "trimast-master": "?" }))[0], await readNames("m2", {})]).toEqual(["m2", [undefined, undefined]]);
+  });
+
   test("cut off, it leaves its clients and its loops to the others, and later accepts at the shared address again", async () => {
     await allServe();
     const sick = await until("the scheduler runs", holder);

@@ -1,7 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { leaseId, utf8, utf8Text } from "../../src/lib/base/index.ts";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { roleOf } from "../../src/store/etcd/rpc/client/connection.ts";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { PROGRAM } from "../kit/api.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { doneInProcess, runInProcess } from "../kit/in-process.ts";
 import { until } from "../kit/until.ts";
@@ -66,6 +68,20 @@ async function nameOf(role: string): Promise<string> {
   return members.find((m) => m.role === role)?.name ?? "";
 }
 const clientFrom = (first: string): RemoteEtcd => new RemoteEtcd({ endpoints: [...new Set([first, "m1", "m2", "m3"])].map(urlOf) });
+
+test("the members of up suspect a silent leader early, and those of run do not", async () => {
+  const readLog = [process.execPath, PROGRAM, "logs"];
+  expect(at.read("d/logs/m1.log")).toMatch(/member is open.*earlySuspicion\W+true/);
+  expect(await at.done("run", "--masters", "1", "--roles", "store", "--no-recording", "--", ...readLog)).toMatch(/earlySuspicion\W+false/);
+});
+
+test("our client knows which endpoint leads", async () => {
+  await until("it agrees with status", async () => {
+    const leader = await nameOf("leader");
+    const client = new RemoteEtcd({ endpoints: [urlOf(leader)] });
+    return roleOf(await client.status({}).finally(() => client.close())).isLeader;
+  });
+});
 
 describe("our client leaves its first endpoint", () => {
   test.each([

@@ -93,14 +93,14 @@ test("a sudden jump to round trips of 600 ms costs at most one election", async 
 test("only a leader that is cut off suspects that, and a follower reports a silent leader for a short time", async () => {
   const { wait, cutOff, nodes, leader, world } = await settled();
   const suspicions = () => nodes.map(({ member }) => member.health.suspicion);
-  const expecting = (ofLeader: string | undefined, ofOthers: string | undefined) =>
+  const expecting = (ofLeader: object | undefined, ofOthers: object | undefined) =>
     nodes.map((node) => (node === leader ? ofLeader : ofOthers));
   expect(suspicions()).toEqual(expecting(undefined, undefined));
   cutOff(leader);
   await wait(600);
-  expect([suspicions(), leader.member.health.sickness]).toEqual([expecting("cutOff", "leaderSilent"), undefined]);
+  expect([suspicions(), leader.member.health.sickness]).toEqual([expecting({ isCutOff: true }, { silentLeader: leader.name }), undefined]);
   await wait(2_000);
-  expect(suspicions()).toEqual(expecting("cutOff", undefined));
+  expect(suspicions()).toEqual(expecting({ isCutOff: true }, undefined));
   for (const { name } of nodes) {
     world.net.setHole(leader.name, name, false);
     world.net.setHole(name, leader.name, false);
@@ -113,7 +113,7 @@ test("a leader's suspicion ends with the first message of a follower that was on
   const { wait, leader, follower, other } = await settled();
   for (const node of [follower, other]) node.clock.pause();
   await wait(600);
-  expect(leader.member.health.suspicion).toBe("cutOff");
+  expect(leader.member.health.suspicion).toEqual({ isCutOff: true });
   follower.clock.resume();
   await wait(10);
   expect(leader.member.health.suspicion).toBeUndefined();

@@ -11,8 +11,6 @@ export interface HealthFacts {
   readonly isSick?: (() => boolean) | undefined;
   /** Returns whether that member was slow recently. */
   readonly isSlow?: (() => boolean) | undefined;
-  /** Returns whether that member has just suspected a leader that is still silent. */
-  readonly isLeaderSilent?: (() => boolean) | undefined;
   /** The store answers, and in time. */
   storeAnswers(): Promise<boolean>;
   /** The KMS plugins are well. Absent: there are none. */
@@ -114,9 +112,7 @@ export function healthPaths(facts: HealthFacts): PathHandler {
   };
 }
 const NOSNIFF = new Map([["x-content-type-options", "nosniff"]]);
-/** With this header, Trimast's clients give up a connection that has fallen silent without waiting any longer. */
-const LEADER_REPLACED = new Map([...NOSNIFF, ["trimast-leader-replaced", "true"]]);
-const ok = (text: string, headers = NOSNIFF): ApiResponse => textResponse(200, text, headers);
+const ok = (text: string): ApiResponse => textResponse(200, text, NOSNIFF);
 const failed = (text: string): ApiResponse => textResponse(500, `${text}\n`, NOSNIFF);
 
 async function health(root: Root, facts: HealthFacts, info: RequestInfo): Promise<ApiResponse> {
@@ -140,8 +136,5 @@ async function health(root: Root, facts: HealthFacts, info: RequestInfo): Promis
     lines.push(`warn: some health checks cannot be excluded: no matches for ${names.join(",")}`);
   }
   if (!good) return failed(`${lines.join("\n")}\n${root} check failed`);
-  return ok(
-    info.query.has("verbose") ? `${lines.join("\n")}\n${root} check passed\n` : "ok",
-    facts.isLeaderSilent?.() ? LEADER_REPLACED : NOSNIFF,
-  );
+  return ok(info.query.has("verbose") ? `${lines.join("\n")}\n${root} check passed\n` : "ok");
 }

@@ -13,6 +13,7 @@ import type { BootstrapFacts, ReleaseChoice, ServedRelease } from "./bootstrap/i
 import type { Rule } from "./encryption/index.ts";
 import type { ApiServerIdentity } from "./identity/index.ts";
 import type { AllowedPages, ListenAt, Listener, ListenerOptions } from "./listener/index.ts";
+import type { MasterNames } from "./master-names.ts";
 import type { RecentRequests } from "./metrics/index.ts";
 import type { ApiServer, PathHandler } from "./server.ts";
 import type { PortRange } from "./services/index.ts";
@@ -86,8 +87,8 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly isSick?: (() => boolean) | undefined;
   /** Returns whether the store member in this process was slow recently. */
   readonly isSlow?: (() => boolean) | undefined;
-  /** Returns whether that member has just suspected a leader that is still silent. */
-  readonly isLeaderSilent?: (() => boolean) | undefined;
+  /** This is absent if the store is remote. */
+  readonly masterNames?: (() => MasterNames) | undefined;
   /** Injects faults that are aimed at clients. Without it, no such fault can be set. */
   readonly injector?: Injector | undefined;
 }

@@ -28,7 +28,6 @@ interface PathFacts {
   isStopping(): boolean;
   readonly isSick?: (() => boolean) | undefined;
   readonly isSlow?: (() => boolean) | undefined;
-  readonly isLeaderSilent?: (() => boolean) | undefined;
   readonly keysAreThere: (() => Promise<boolean>) | undefined;
 }
 
@@ -51,8 +50,8 @@ export function pathHandlers(facts: PathFacts): readonly PathHandler[] {
     ...processFamilies(clock.wallMs()),
     ...facts.measured(),
   ];
-  const { isReady, isStopping, isSick, isSlow, isLeaderSilent, keysAreThere } = facts;
-  const health = { isReady, isStopping, isSick, isSlow, isLeaderSilent, storeAnswers: () => answers(store, clock), keysAreThere };
+  const { isReady, isStopping, isSick, isSlow, keysAreThere } = facts;
+  const health = { isReady, isStopping, isSick, isSlow, storeAnswers: () => answers(store, clock), keysAreThere };
   return [
     healthPaths(health),
     healthMetrics(health),

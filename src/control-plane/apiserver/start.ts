@@ -27,6 +27,7 @@ import { FaultInterceptor, mapKeyPrefixesToResources, resolveResourceName } from
 import { Fairness, FlowSchemaStatuses } from "./flowcontrol/index.ts";
 import { IdentityLease, leaseNameOf } from "./identity/index.ts";
 import { type Listener, type ListenerOptions, listen } from "./listener/index.ts";
+import { withMasterNames } from "./master-names.ts";
 import { RecentAnswers, RequestMetrics } from "./metrics/index.ts";
 import { nodeAccess } from "./node-access.ts";
 import type { ApiServerOptions, RunningApiServer } from "./options.ts";
@@ -151,10 +152,9 @@ function observing(options: ApiServerOptions, table: ResourceTable, cacher: Cach
   return { requests, recent: () => recent.read(), observers, fairness, tracer };
 }
 
-const healthOf = ({ isSick, isSlow, isLeaderSilent }: ApiServerOptions, life: Life, encryption: Encryption | undefined) => ({
+const healthOf = ({ isSick, isSlow }: ApiServerOptions, life: Life, encryption: Encryption | undefined) => ({
   isSick,
   isSlow,
-  isLeaderSilent,
   isReady: () => life.isReady,
   isStopping: () => life.isStopping || life.isDraining,
   keysAreThere: encryption && (() => encryption.isWell()),
@@ -374,7 +374,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     clock: options.clock,
     tls: options.tls,
     ...(options.pages === undefined ? {} : { pages: options.pages }),
-    handle: (request) => reportedTo(api.interceptor, request, asideGate.handleRequest(request, handle)),
+    handle: (request) =>
+      withMasterNames(request, reportedTo(api.interceptor, request, asideGate.handleRequest(request, handle)), options.masterNames),
   };
   const listening = listen(serving, options.listen);
   // Nothing runs before the ports are open, so there is nothing to stop if a port is in use.

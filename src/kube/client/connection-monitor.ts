@@ -1,8 +1,16 @@
 import type { Socket } from "node:net";
 import type { HttpClientSession } from "../../lib/wire/http/index.ts";
-import { CONNECTION_CHECK_MS, PING_AFTER_CHECKS, RESPONSE_CHECK_MS, SILENT_AFTER_CHECKS, UPLOAD_BYTES_PER_CHECK } from "./limits.ts";
+import {
+  CONNECTION_CHECK_MS,
+  PING_AFTER_CHECKS,
+  RESPONSE_CHECK_MS,
+  SILENT_AFTER_CHECKS,
+  SLOW_CONNECTION_MS,
+  UPLOAD_BYTES_PER_CHECK,
+} from "./limits.ts";
+import { MASTER_HEADER } from "./readiness.ts";
 import type { ApiServers, SuspicionReason } from "./servers.ts";
-import { TransportError } from "./transport.ts";
+import { TransportError, type TransportResponse } from "./transport.ts";
 
 // The client knows the addresses of several API servers, one on each control plane machine ("master"). If the current server seems
 // to be unavailable, the client searches for a ready server and fails over to it. This file detects when that search is needed.
@@ -14,7 +22,7 @@ import { TransportError } from "./transport.ts";
 //    unresponsive are closed. If it is another server, all connections are closed.
 //
 // While a response is awaited, quicker checks may start a search earlier. A short silence alone closes nothing, because the server may be busy, and the
-// outcome of its writes would become unknown. It is enough only if the search finds that the cluster has just replaced a silent leader.
+// outcome of its writes would become unknown. It is enough only if the search finds that the connection leads to a replaced leader.
 
 const PING_PAYLOAD = Buffer.from("trimast!");
 
@@ -37,6 +45,8 @@ interface ConnectionState {
   isUnresponsive: boolean;
   /** The socket's count of received bytes at the last quick check, and the number of such checks since it changed. */
   quick: { readonly bytesRead: number; checks: number };
+  /** A search was needless, so the link or the server is slow, and the quick checks pause until this time. */
+  slowUntilMs: number;
   /** True if the connection accepts no new streams, as after GOAWAY. */
   isDraining: boolean;
 }
@@ -57,6 +67,8 @@ export class ConnectionMonitor {
   readonly #options: ConnectionMonitorOptions;
   readonly #connections = new Map<Socket, ConnectionState>();
   #running: { readonly timer: NodeJS.Timeout; readonly observer: { stop(): void } } | undefined;
+  /** The name of the master behind each connection that has had a response. It is undefined if the server gave none. */
+  readonly #masters = new WeakMap<HttpClientSession, string | undefined>();
   #quickTimer: NodeJS.Timeout | undefined;
   #awaitedResponses = 0;
   /** The number of connections that this monitor has closed. */
@@ -78,6 +90,7 @@ export class ConnectionMonitor {
       checksWithoutData: 0,
       isUnresponsive: false,
       quick: { bytesRead: 0, checks: 0 },
+      slowUntilMs: 0,
       isDraining: false,
     });
     socket.once("close", () => this.#connections.delete(socket));
@@ -96,37 +109,56 @@ export class ConnectionMonitor {
     for (const state of this.#connections.values()) state.isDraining = true;
   }
 
-  /** Call this with each request, and `onResponseBegun` when its response begins or it fails. */
-  onRequestSent(): void {
+  /** Returns the headers that a request on this connection needs, so that its response names the master. */
+  headersFor(session: HttpClientSession): readonly (readonly [string, string])[] {
+    return this.#masters.has(session) ? [] : [[MASTER_HEADER, "?"]];
+  }
+
+  /** Checks the connections quickly until the response of a request has begun. */
+  async awaitResponse(
+    session: HttpClientSession,
+    response: Promise<TransportResponse | "refused">,
+  ): Promise<TransportResponse | "refused"> {
     this.#ensureRunning();
     this.#awaitedResponses++;
     this.#quickTimer ??= setTimeout(() => this.#checkQuickly(), RESPONSE_CHECK_MS).unref();
+    try {
+      const begun = await response;
+      if (begun !== "refused" && !this.#masters.has(session)) this.#masters.set(session, begun.header(MASTER_HEADER));
+      return begun;
+    } finally {
+      this.#awaitedResponses--;
+    }
   }
 
-  onResponseBegun(): void {
-    this.#awaitedResponses--;
-  }
-
-  /** Marks the overdue connections as unresponsive, so that they are closed when a server is chosen. */
-  giveUpOverdueConnections(): void {
+  /** Marks the overdue connections to a replaced leader as unresponsive, so that they are closed when a server is chosen. */
+  giveUpOverdueConnections(silentLeader: string | undefined): void {
+    if (silentLeader === undefined) return;
     for (const [socket, state] of this.#connections) {
-      if (state.quick.checks < OVERDUE_AFTER_CHECKS || socket.bytesRead !== state.quick.bytesRead) continue;
+      const isOverdue = state.quick.checks >= OVERDUE_AFTER_CHECKS && socket.bytesRead === state.quick.bytesRead;
+      if (!isOverdue || this.#masterOf(state) !== silentLeader) continue;
       state.bytesRead = socket.bytesRead;
       state.isUnresponsive = true;
     }
   }
 
+  #masterOf({ session }: ConnectionState): string | undefined {
+    return session && this.#masters.get(session);
+  }
+
   #checkQuickly(): void {
     this.#quickTimer = this.#awaitedResponses > 0 ? this.#quickTimer?.refresh() : undefined;
     if (this.#quickTimer === undefined) return;
+    const nowMs = performance.now();
     for (const [socket, state] of this.#connections) {
-      const connection = state.session?.connection;
-      if (connection === undefined || connection.streamCount === 0 || socket.bytesRead !== state.quick.bytesRead) {
+      if (this.#masterOf(state) === undefined || nowMs < state.slowUntilMs) continue;
+      if (state.session?.connection.streamCount === 0 || socket.bytesRead !== state.quick.bytesRead) {
+        if (state.quick.checks >= OVERDUE_AFTER_CHECKS) state.slowUntilMs = nowMs + SLOW_CONNECTION_MS;
         state.quick = { bytesRead: socket.bytesRead, checks: 0 };
         continue;
       }
       state.quick.checks++;
-      if (state.quick.checks < OVERDUE_AFTER_CHECKS) connection.ping(PING_PAYLOAD);
+      if (state.quick.checks < OVERDUE_AFTER_CHECKS) state.session?.connection.ping(PING_PAYLOAD);
       if (state.quick.checks === OVERDUE_AFTER_CHECKS) this.#options.reportSuspect("silent");
     }
   }
@@ -134,9 +166,9 @@ export class ConnectionMonitor {
   #ensureRunning(): void {
     this.#running ??= {
       timer: setInterval(() => this.#checkAll(), CONNECTION_CHECK_MS).unref(),
-      observer: this.#options.servers.onChosen((chosen, isLeaderReplaced) => {
+      observer: this.#options.servers.onChosen((chosen, silentLeader) => {
         // Another client of this process may have started the search.
-        if (isLeaderReplaced) this.giveUpOverdueConnections();
+        this.giveUpOverdueConnections(silentLeader);
         this.#closeAbandonedConnections(chosen);
       }),
     };

@@ -79,7 +79,7 @@ export class FailoverTransport implements Transport {
       // The reason "silent" means that the suspect had stopped responding. If it has resumed during the search, report no ready server, so
       // that the client stays with it. When all servers are slow, a client that switched every time would never finish a request.
       const monitor = this.#connectionsByServer.get(suspect)?.monitor;
-      if (readiness.isLeaderReplaced) monitor?.giveUpOverdueConnections();
+      monitor?.giveUpOverdueConnections(readiness.silentLeader);
       const wasOnlySlow = reason === "silent" && !monitor?.hasUnresponsiveConnection;
       return wasOnlySlow ? { ...readiness, ready: undefined } : readiness;
     });

@@ -109,12 +109,11 @@ export class Http2Connections {
           return undefined;
         }
         const answer = new Answer(request, () => this.#forsake(connected), end);
-        const sent = connected.request(this.#toSend(request), answer);
+        const sent = connected.request(this.#toSend(request, connected), answer);
         // The connection accepts no more requests, or has just closed.
         if (sent === undefined) this.#forsake(connected);
         else {
-          this.#monitor.onRequestSent();
-          const begun = await answer.begin(sent).finally(() => this.#monitor.onResponseBegun());
+          const begun = await this.#monitor.awaitResponse(connected, answer.begin(sent));
           if (begun !== "refused" && isUnavailable(begun)) this.#forsake(connected);
           if (begun !== "refused") return begun;
           // The server refused the request without processing it, so send it again. This happens if we opened more streams than it allows
@@ -133,10 +132,11 @@ export class Http2Connections {
   #end(): void {
     if (--this.#underWay === 0) for (const socket of this.#open.values()) socket.unref();
   }
-  #toSend(request: TransportRequest) {
-    const headers: HeaderList = Object.entries(headersOf(request, this.#options)).flatMap(([name, value]) =>
+  #toSend(request: TransportRequest, session: HttpClientSession) {
+    const own: HeaderList = Object.entries(headersOf(request, this.#options)).flatMap(([name, value]) =>
       typeof value === "string" ? [[name, value] as const] : value.map((one) => [name, one] as const),
     );
+    const headers = own.concat(this.#monitor.headersFor(session));
     const path = `${this.#base.pathname.replace(/\/$/, "")}${request.path}`;
     return { method: request.method, scheme: "https", authority: this.#base.host, path, headers, body: request.body } as const;
   }

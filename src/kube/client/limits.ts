@@ -37,9 +37,11 @@ export const PING_AFTER_CHECKS = 4;
 export const SILENT_AFTER_CHECKS = 7;
 /**
  * While a response is awaited, a connection is also checked this often. It gets a PING at the first check without data, and is overdue at the second.
- * An overdue connection is closed only if a ready server reports that a silent leader has just been replaced.
+ * An overdue connection is closed only if a ready server names its master as a replaced leader.
  */
 export const RESPONSE_CHECK_MS = 100;
+/** These checks pause for this long after an overdue connection has received data after all. */
+export const SLOW_CONNECTION_MS = 10_000;
 /** An upload of at least 128 KiB/s is not mistaken for an unresponsive server. */
 export const UPLOAD_BYTES_PER_CHECK = 32 * 1024;
 /** Timeout for a new connection and its response to /readyz. Source: --etcd-readycheck-timeout. */

@@ -5,13 +5,15 @@ import { READINESS_POLL_MS, READINESS_TIMEOUT_MS } from "./limits.ts";
 import { type Transport, TransportError, type TransportResponse } from "./transport.ts";
 
 const OK = 200;
-const LEADER_REPLACED_HEADER = "trimast-leader-replaced";
+/** A master of Trimast answers this header with its own name, and adds the next one while it suspects the leader of its store. */
+export const MASTER_HEADER = "trimast-master";
+const SILENT_LEADER_HEADER = "trimast-silent-leader";
 
 export interface Readiness {
   /** The first server that reported that it is ready. The search then stops waiting for the others. */
   readonly ready: string | undefined;
-  /** True if that server reported that a leader of the store has just been replaced, and is still silent. */
-  readonly isLeaderReplaced?: boolean;
+  /** The name of a master that led the store and is silent. Since a server is ready, that leader has been replaced. */
+  readonly silentLeader?: string | undefined;
   /** Servers that responded but are not ready. */
   readonly unready: readonly string[];
   /** Servers that neither responded nor refused the connection. */
@@ -33,7 +35,7 @@ export async function findReady(
   const timer = setTimeout(() => done.abort(), READINESS_TIMEOUT_MS);
   const silent = new Set(servers);
   const unready = new Set<string>();
-  let found: Pick<Readiness, "ready" | "isLeaderReplaced"> | undefined;
+  let found: Pick<Readiness, "ready" | "silentLeader"> | undefined;
 
   const awaitingFirstResult = new Set(servers);
   const stopWaitingFor = (server: string): void => {
@@ -56,7 +58,7 @@ export async function findReady(
       }
       silent.delete(server);
       unready.delete(server);
-      found ??= { ready: server, ...(response.header(LEADER_REPLACED_HEADER) !== undefined && { isLeaderReplaced: true }) };
+      found ??= { ready: server, silentLeader: response.header(SILENT_LEADER_HEADER) };
       done.abort();
     } catch (error) {
       const hasRefused = error instanceof TransportError && error.code === "ECONNREFUSED";
@@ -73,7 +75,14 @@ export async function findReady(
 }
 
 async function requestReadiness(transport: Transport, path: string, signal: AbortSignal): Promise<TransportResponse> {
-  const response = await transport.request({ method: "GET", path, headers: {}, body: undefined, signal, stream: false });
+  const response = await transport.request({
+    method: "GET",
+    path,
+    headers: { [MASTER_HEADER]: "?" },
+    body: undefined,
+    signal,
+    stream: false,
+  });
   await response.bytes();
   return response;
 }

@@ -31,10 +31,11 @@ export const serversOf = ({ endpoints, ports }: EndpointSlice): readonly string[
 export class ApiServers {
   /** The address with which the clients started. It is never dropped from the list. */
   readonly #initial: string;
-  readonly #listeners = new Set<(chosen: string, isLeaderReplaced: boolean) => void>();
+  readonly #listeners = new Set<(chosen: string, silentLeader: string | undefined) => void>();
   #others: readonly string[] = [];
   #current: string;
   #search: Promise<void> | undefined;
+  #searchReason: SuspicionReason | undefined;
   #retryTimer: NodeJS.Timeout | undefined;
 
   constructor(initial: string, alternatives: readonly string[] = []) {
@@ -66,7 +67,7 @@ export class ApiServers {
   }
 
   /** Calls `listener` whenever a server is chosen, even the same one again, until `stop` is called. */
-  onChosen(listener: (chosen: string, isLeaderReplaced: boolean) => void): { stop(): void } {
+  onChosen(listener: (chosen: string, silentLeader: string | undefined) => void): { stop(): void } {
     this.#listeners.add(listener);
     return { stop: () => this.#listeners.delete(listener) };
   }
@@ -82,7 +83,12 @@ export class ApiServers {
     const canSearchHelp = reason === "silent" || this.all.length > 1;
     if (!canSearchHelp) return Promise.resolve();
 
+    // A search for a silence chooses no server if the silence ends, so it cannot settle another reason.
+    if (this.#search !== undefined && this.#searchReason === "silent" && reason !== "silent")
+      return this.#search.then(() => this.doubt(server, reason, findReady, attempt));
+
     clearTimeout(this.#retryTimer);
+    if (this.#search === undefined) this.#searchReason = reason;
     this.#search ??= this.#chooseServer(reason, findReady).then((hasChosen) => {
       this.#search = undefined;
       // A server sends GOAWAY only once, so a timer must repeat a search that failed. Other problems are reported again if they persist.
@@ -100,12 +106,12 @@ export class ApiServers {
       if (ready !== undefined) return true;
     }
 
-    const { ready, unready, isLeaderReplaced = false } = await findReady(this.all);
+    const { ready, unready, silentLeader } = await findReady(this.all);
     // Without a quorum no server is ready, but a running server still answers from its cache, which is better than an unreachable one.
     const chosen = ready ?? (reason === "unreachable" ? unready[0] : undefined);
     if (chosen === undefined) return false;
     this.#current = chosen;
-    for (const listener of [...this.#listeners]) listener(chosen, isLeaderReplaced);
+    for (const listener of [...this.#listeners]) listener(chosen, silentLeader);
     return true;
   }
 }

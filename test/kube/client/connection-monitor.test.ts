@@ -16,8 +16,11 @@ function connected() {
   const servers = { onChosen: () => ({ stop: () => {} }) };
   const monitor = new ConnectionMonitor({ server: "a", servers, reportSuspect: (reason) => suspicions.push(reason) });
   monitor.add(socket as never);
-  monitor.onConnected(socket as never, { connection: { streamCount: 1, canOpen: true, ping } } as never);
-  return { suspicions, server, socket, monitor };
+  const session = { connection: { streamCount: 1, canOpen: true, ping } } as never;
+  monitor.onConnected(socket as never, session);
+  const respondAs = (master: string | undefined) => monitor.awaitResponse(session, Promise.resolve({ header: () => master } as never));
+  const keepWaiting = () => void monitor.awaitResponse(session, new Promise(() => {}));
+  return { suspicions, server, socket, monitor, respondAs, keepWaiting };
 }
 
 test("a quiet watch is suspect only once the server stops answering its PINGs", () => {
@@ -29,26 +32,36 @@ test("a quiet watch is suspect only once the server stops answering its PINGs", 
   expect(suspicions[0]).toBe("silent");
 });
 
-test("a request that meets a short silence starts one search, and only a replaced leader is a reason to give it up", () => {
-  const { suspicions, server, socket, monitor } = connected();
-  monitor.onRequestSent();
+test("a short silence starts one search, and the connection is given up only if it leads to a replaced leader", async () => {
+  const { suspicions, server, monitor, respondAs, keepWaiting } = connected();
+  await respondAs("m1");
+  keepWaiting();
   vi.advanceTimersByTime(20 * RESPONSE_CHECK_MS);
-  monitor.giveUpOverdueConnections();
+  monitor.giveUpOverdueConnections("m1");
   expect([suspicions, monitor.hasUnresponsiveConnection]).toEqual([[], false]);
   server.answers = false;
   vi.advanceTimersByTime(6 * RESPONSE_CHECK_MS);
+  for (const other of [undefined, "m2"]) monitor.giveUpOverdueConnections(other);
   expect([suspicions, monitor.hasUnresponsiveConnection]).toEqual([["silent"], false]);
-  monitor.giveUpOverdueConnections();
+  monitor.giveUpOverdueConnections("m1");
   expect(monitor.hasUnresponsiveConnection).toBe(true);
-  socket.bytesRead++;
-  monitor.giveUpOverdueConnections();
-  expect(monitor.hasUnresponsiveConnection).toBe(false);
 });
 
-test("a request that has its response causes no PING", () => {
-  const { socket, monitor } = connected();
-  monitor.onRequestSent();
-  monitor.onResponseBegun();
+test.each([
+  ["m1", ["silent"]],
+  [undefined, []],
+])("on a slow link to the master %s, the searches are %j", async (master, expected) => {
+  const { suspicions, server, socket, respondAs, keepWaiting } = connected();
+  await respondAs(master);
+  keepWaiting();
+  server.answers = false;
+  for (let i = 0; i < 10; i++, socket.bytesRead++) vi.advanceTimersByTime(5 * RESPONSE_CHECK_MS);
+  expect(suspicions).toEqual(expected);
+});
+
+test("a request that has its response causes no PING", async () => {
+  const { socket, respondAs } = connected();
+  await respondAs("m1");
   vi.advanceTimersByTime(5 * RESPONSE_CHECK_MS);
   expect(socket.bytesRead).toBe(0);
 });

@@ -73,11 +73,11 @@ test.each([
 });
 
 test.each([
-  ["cutOff", "ready", ["aside noLeader", "back"]],
-  ["cutOff", "noneReady", []],
-  ["cutOff", "inconclusive", []],
-  ["leaderSilent", "ready", []],
-] as const)("a healthy master with the suspicion %s finds the others %s, and does %j", async (suspicion, others, expected) => {
+  [{ isCutOff: true }, "ready", ["aside noLeader", "back"]],
+  [{ isCutOff: true }, "noneReady", []],
+  [{ isCutOff: true }, "inconclusive", []],
+  [{ silentLeader: "m2" }, "ready", []],
+] as const)("a healthy master with the suspicion %j finds the others %s, and does %j", async (suspicion, others, expected) => {
   const { acts, suspect } = master(others);
   await suspect(suspicion, 1_500);
   await suspect(undefined, 1_000);

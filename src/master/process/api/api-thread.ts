@@ -91,8 +91,9 @@ class MirroredHealth implements MemberHealth {
   }
   update({ sickness, isSlow, suspicion }: Extract<ApiThreadCommand, { readonly kind: "health" }>): void {
     this.isSlow = isSlow;
-    if (sickness === this.sickness && suspicion === this.suspicion) return;
+    const hasChanged = sickness !== this.sickness || suspicion?.isCutOff !== this.suspicion?.isCutOff;
     this.suspicion = suspicion;
+    if (!hasChanged) return;
     this.sickness = sickness;
     for (const listener of this.#changeListeners) listener();
   }

@@ -111,7 +111,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   const storeHealth = {
     isSick: () => health.sickness !== undefined,
     isSlow: () => health.isSlow === true,
-    isLeaderSilent: () => health.suspicion === "leaderSilent",
+    masterNames: () => ({ own: name, silentLeader: health.suspicion?.silentLeader }),
   };
   const newestRelease = async () => ((await options.isUpgradeFinished()) ? LATEST_RELEASE : PREVIOUS_RELEASE);
   const api = await assembleApi(

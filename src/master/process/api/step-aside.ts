@@ -94,7 +94,7 @@ export class StepAside {
 
   get #cause(): Sickness | undefined {
     const { sickness, suspicion } = this.#options.health;
-    return sickness ?? (suspicion === "cutOff" ? "noLeader" : undefined);
+    return sickness ?? (suspicion?.isCutOff ? "noLeader" : undefined);
   }
 
   #onHealthChanged(): void {

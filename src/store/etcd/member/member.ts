@@ -553,6 +553,7 @@ export class StoreMember {
       name: config.name,
       applied: this.state.appliedIndex,
       revision: this.mvcc.revision(),
+      earlySuspicion: this.leaderSuspicion !== undefined,
     });
     this.#chores.every(SWEEP_MS, () => this.#sweep());
     this.#chores.every(ROUND_TRIP_EVERY_MS, () => void this.#distance.measure());

@@ -6,6 +6,7 @@ import { SWEEP_MS, TICK_MS } from "../limits.ts";
 import type { LogWriter } from "../log-writer.ts";
 import type { MemberDeps } from "../options.ts";
 import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.ts";
+import type { RaftHistory } from "../raft-history.ts";
 import type { MemberTimeouts } from "../timeouts.ts";
 import type { LeaderSuspicion } from "./leader-suspicion.ts";
 import { SlownessDetector } from "./slowness.ts";
@@ -36,12 +37,13 @@ export type Sickness =
   /** The member's data differs from that of the majority. */
   | "dataDiffers";
 
-/** A sign of a failover that comes before any sickness. It is no proof, so it only causes checks of the other members. */
-export type Suspicion =
+/** Signs of a failover that come before any sickness. They are no proof, so they only cause checks of the other members. */
+export interface Suspicion {
   /** This member led, and has not heard from a majority for an unusually long time. */
-  | "cutOff"
-  /** This member has recently suspected its leader, which is still silent. */
-  | "leaderSilent";
+  readonly isCutOff?: boolean;
+  /** The name of a leader that this member has recently suspected, and has not heard since. */
+  readonly silentLeader?: string;
+}
 
 /** The single definition of health, used by readiness checks, load balancing, etcd's require-leader option and `trimast status`. */
 export interface MemberHealth {
@@ -64,7 +66,8 @@ export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<St
   readonly outOfService: EtcdCode | undefined;
   /** True while requests are pending or a snapshot is arriving. */
   readonly isBusy: boolean;
-  readonly leaderSuspicion?: Pick<LeaderSuspicion, "allowedSilenceMs" | "suspectSilenceMs"> | undefined;
+  readonly leaderSuspicion?: Pick<LeaderSuspicion, "allowedSilenceMs" | "suspect"> | undefined;
+  readonly history: Pick<RaftHistory, "nameOf">;
 }
 
 /** An internal linearizable read. It completes only if the leader is reachable and has a majority, and this member keeps up. */
@@ -162,22 +165,23 @@ export class Health implements MemberHealth {
 
   updateSuspicion(): void {
     const suspicion = this.#findSuspicion();
-    if (suspicion === this.#suspicion) return;
+    if (suspicion?.isCutOff === this.#suspicion?.isCutOff && suspicion?.silentLeader === this.#suspicion?.silentLeader) return;
     this.#suspicion = suspicion;
     for (const run of [...this.#observers]) run();
   }
 
   #findSuspicion(): Suspicion | undefined {
-    const { leaderSuspicion, isLeader, times } = this.#member;
+    const { leaderSuspicion, isLeader, times, history } = this.#member;
     if (leaderSuspicion === undefined) return undefined;
     const nowMs = this.#member.nowMs();
     // A leader without a majority steps down after an election timeout, and is still cut off afterwards.
-    if (isLeader || this.#suspicion === "cutOff") {
+    if (isLeader || this.#suspicion?.isCutOff) {
       this.#updateLastContact();
       const silenceMs = this.#nowMs() - this.#lastContactMs;
-      if (silenceMs >= Math.min(leaderSuspicion.allowedSilenceMs(nowMs), times.sickMs)) return "cutOff";
+      if (silenceMs >= Math.min(leaderSuspicion.allowedSilenceMs(nowMs), times.sickMs)) return { isCutOff: true };
     }
-    return (leaderSuspicion.suspectSilenceMs(nowMs) ?? Number.POSITIVE_INFINITY) < times.sickMs ? "leaderSilent" : undefined;
+    const { suspect } = leaderSuspicion;
+    return suspect !== undefined && nowMs - suspect.heardMs < times.sickMs ? { silentLeader: history.nameOf(suspect.id) } : undefined;
   }
 
   /** Updates the health. The member's timer calls this every SWEEP_MS, so a much later call shows that the process was paused. */

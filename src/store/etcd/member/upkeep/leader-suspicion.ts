@@ -37,9 +37,8 @@ export class LeaderSuspicion {
     return silenceMs < this.#config.electionMs ? silenceMs : Number.POSITIVE_INFINITY;
   }
 
-  /** The time for which the suspected leader has been silent. It is undefined if there is none. */
-  suspectSilenceMs(nowMs: number): number | undefined {
-    return this.#suspect && nowMs - this.#suspect.heardMs;
+  get suspect(): { readonly id: MemberId; readonly heardMs: number } | undefined {
+    return this.#suspect;
   }
 
   onMessage({ kind, from, term }: Message, nowMs: number): void {
