@@ -147,12 +147,12 @@ export class ConnectionMonitor {
   }
 
   #checkQuickly(): void {
-    this.#quickTimer = this.#awaitedResponses > 0 ? this.#quickTimer?.refresh() : undefined;
-    if (this.#quickTimer === undefined) return;
+    const isWaiting = this.#awaitedResponses > 0;
+    this.#quickTimer = isWaiting ? this.#quickTimer?.refresh() : undefined;
     const nowMs = performance.now();
     for (const [socket, state] of this.#connections) {
       if (this.#masterOf(state) === undefined || nowMs < state.slowUntilMs) continue;
-      if (state.session?.connection.streamCount === 0 || socket.bytesRead !== state.quick.bytesRead) {
+      if (!isWaiting || state.session?.connection.streamCount === 0 || socket.bytesRead !== state.quick.bytesRead) {
         if (state.quick.checks >= OVERDUE_AFTER_CHECKS) state.slowUntilMs = nowMs + SLOW_CONNECTION_MS;
         state.quick = { bytesRead: socket.bytesRead, checks: 0 };
         continue;

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ConnectionMonitor } from "../../../src/kube/client/connection-monitor.ts";
-import { CONNECTION_CHECK_MS, RESPONSE_CHECK_MS, SILENT_AFTER_CHECKS } from "../../../src/kube/client/limits.ts";
+import { CONNECTION_CHECK_MS, RESPONSE_CHECK_MS, SILENT_AFTER_CHECKS, SLOW_CONNECTION_MS } from "../../../src/kube/client/limits.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -19,7 +19,7 @@ function connected() {
   const session = { connection: { streamCount: 1, canOpen: true, ping } } as never;
   monitor.onConnected(socket as never, session);
   const respondAs = (master: string | undefined) => monitor.awaitResponse(session, Promise.resolve({ header: () => master } as never));
-  const keepWaiting = () => void monitor.awaitResponse(session, new Promise(() => {}));
+  const keepWaiting = (response = new Promise(() => {})) => monitor.awaitResponse(session, response as never);
   return { suspicions, server, socket, monitor, respondAs, keepWaiting };
 }
 
@@ -35,7 +35,7 @@ test("a quiet watch is suspect only once the server stops answering its PINGs", 
 test("a short silence starts one search, and the connection is given up only if it leads to a replaced leader", async () => {
   const { suspicions, server, monitor, respondAs, keepWaiting } = connected();
   await respondAs("m1");
-  keepWaiting();
+  void keepWaiting();
   vi.advanceTimersByTime(20 * RESPONSE_CHECK_MS);
   monitor.giveUpOverdueConnections("m1");
   expect([suspicions, monitor.hasUnresponsiveConnection]).toEqual([[], false]);
@@ -53,7 +53,7 @@ test.each([
 ])("on a slow link to the master %s, the searches are %j", async (master, expected) => {
   const { suspicions, server, socket, respondAs, keepWaiting } = connected();
   await respondAs(master);
-  keepWaiting();
+  void keepWaiting();
   server.answers = false;
   for (let i = 0; i < 10; i++, socket.bytesRead++) vi.advanceTimersByTime(5 * RESPONSE_CHECK_MS);
   expect(suspicions).toEqual(expected);
@@ -64,4 +64,22 @@ test("a request that has its response causes no PING", async () => {
   await respondAs("m1");
   vi.advanceTimersByTime(5 * RESPONSE_CHECK_MS);
   expect(socket.bytesRead).toBe(0);
+});
+
+test("a stall that is long past does not delay the next search", async () => {
+  const { suspicions, server, socket, respondAs, keepWaiting } = connected();
+  await respondAs("m1");
+  const stalled = Promise.withResolvers();
+  const response = keepWaiting(stalled.promise);
+  server.answers = false;
+  vi.advanceTimersByTime(5 * RESPONSE_CHECK_MS);
+  server.answers = true;
+  socket.bytesRead++;
+  stalled.resolve("refused");
+  await response;
+  vi.advanceTimersByTime(2 * SLOW_CONNECTION_MS);
+  server.answers = false;
+  void keepWaiting();
+  vi.advanceTimersByTime(3 * RESPONSE_CHECK_MS);
+  expect(suspicions).toEqual(["silent", "silent"]);
 });
