@@ -8,7 +8,7 @@ import { nodesPlan } from "../../src/cluster/processes/nodes.ts";
 import { startProcess } from "../../src/cluster/processes/own-processes.ts";
 import { until } from "../kit/until.ts";
 
-test("hollow nodes only load until the masters are ready, and exit if their parent leaves before", async () => {
+test("hollow nodes only load until the masters are ready, and begin if their parent leaves before", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "early-"));
   const plan = nodesPlan({ first: 1, count: 1, stages: [] });
   const nodes = startProcess({ dataDir, plan, attached: false, masters: new Promise(() => {}) });
@@ -18,8 +18,10 @@ test("hollow nodes only load until the masters are ready, and exit if their pare
   });
   const outcome = nodes.ready.catch((error: Error) => error.message);
   await until("the process lists no failed node", () => controlGet(controlSocketPath(dataDir, plan.name), "/nodes"));
+  // There is no kubeconfig, so nodes that begin log a failure.
+  const readLog = () => readFileSync(logPath(dataDir, plan.name), "utf8");
+  expect(readLog()).toBe("");
   nodes.release();
-  expect(await outcome).toBe("the process of hollow nodes ended with code 1");
-  // There is no kubeconfig, so nodes that had begun would have logged a failure.
-  expect(readFileSync(logPath(dataDir, plan.name), "utf8")).toBe("");
+  await outcome;
+  expect(readLog()).toContain("the component cannot start");
 });

@@ -8,19 +8,28 @@ export function confirmRecord(child: Child): void {
   if (child.connected) child.send(RECORDED, () => {});
 }
 
-/** Makes this process exit if its parent ends before `confirmRecord`, because `down` could never find it. Resolves when that has come. */
-export function exitUnlessRecorded(): Promise<void> {
+/** Makes this process exit if its parent ends before `confirmRecord`, because `down` could never find it. */
+export function exitUnlessRecorded(): void {
   const exit = (): never => process.exit(1);
   if (!process.connected) exit();
   process.on("disconnect", exit);
-  return new Promise((resolve) =>
-    process.on("message", ({ kind }: { readonly kind: string }) => {
-      if (kind !== RECORDED.kind) return;
-      process.off("disconnect", exit);
-      resolve();
-    }),
-  );
+  process.on("message", ({ kind }: { readonly kind: string }) => {
+    if (kind === RECORDED.kind) process.off("disconnect", exit);
+  });
 }
+
+const MASTERS_READY = { kind: "mastersReady" } as const;
+
+export function reportMastersReady(child: Child): void {
+  if (child.connected) child.send(MASTERS_READY, () => {});
+}
+
+/** Resolves at the parent's `reportMastersReady`, or when the parent has ended without it. */
+export const untilMastersReady = (): Promise<void> =>
+  new Promise((resolve) => {
+    process.once("disconnect", resolve);
+    process.on("message", ({ kind }: { readonly kind: string }) => kind === MASTERS_READY.kind && resolve());
+  });
 
 const DESCRIPTOR_TABLE = "/proc/self/fd";
 const DATABASE_FILE = /\/((gen-\d+|trimast-lock-\w+)\/(LOCK|LOG(\.old)?|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))|LOCK\.fcntl)( \(deleted\))?$/;

@@ -1,6 +1,6 @@
 export { isBackgroundJob } from "../../lib/host/process/index.ts";
 export { hasLiveMasters } from "./addresses.ts";
-export { closeStrayDescriptors, exitUnlessRecorded } from "./child-start.ts";
+export { closeStrayDescriptors, exitUnlessRecorded, untilMastersReady } from "./child-start.ts";
 export { clientEnvironment } from "./client-environment.ts";
 export type { ContainerNode, NodeView } from "./container-nodes.ts";
 export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.ts";

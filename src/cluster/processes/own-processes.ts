@@ -18,7 +18,7 @@ import {
 import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "../limits/index.ts";
 import { kubeconfigPath } from "../pki/index.ts";
 import { type ChildProcessComponent, COMPONENTS, type Component, OWN_PROCESSES, processName } from "../settings/index.ts";
-import { confirmRecord } from "./child-start.ts";
+import { confirmRecord, reportMastersReady } from "./child-start.ts";
 import { containerNodeProcess } from "./container-nodes.ts";
 import { ONE_ARENA, selectEngineFlags } from "./engine-settings.ts";
 import { nodeGroupsOf, nodesPlan } from "./nodes.ts";
@@ -106,6 +106,7 @@ export function startProcess({ dataDir, plan, attached, masters = Promise.resolv
     ...plan.args,
     attached,
     isSupervised: true,
+    waitsForMasters: !plan.startsBeforeApi,
     ...proof,
     ...control,
   };
@@ -124,13 +125,11 @@ export function startProcess({ dataDir, plan, attached, masters = Promise.resolv
       signalChild(child, "SIGKILL");
       throw error;
     }
-    // Until its confirmation, a process that needs the API only loads its code, and exits with this one.
-    if (plan.startsBeforeApi) confirmRecord(child);
-    else
-      masters.then(
-        () => confirmRecord(child),
-        () => {},
-      );
+    confirmRecord(child);
+    masters.then(
+      () => reportMastersReady(child),
+      () => {},
+    );
   }
   return {
     pid: pid ?? 0,

@@ -12,6 +12,8 @@ export interface ProcessArguments {
   readonly attached: boolean;
   /** True if the process must not outlive its parent before it is recorded. */
   readonly isSupervised: boolean;
+  /** The parent reports when the masters are ready. A parent of an earlier release does not. */
+  readonly waitsForMasters?: boolean;
   /**
    * The path of a socket on which the process listens, to prove that it is still running. A pid alone is no proof, because pids
    * are reused. It is absent if the operating system reports the start times of processes, which serve the same purpose. A process of

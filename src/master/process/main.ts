@@ -178,7 +178,7 @@ export function startFailureOf(error: unknown): MasterFailure {
 async function withSharedSockets(args: SpawnArguments): Promise<SpawnArguments> {
   // Without a channel, there is no parent that records this process or has sockets for it.
   if (process.send === undefined) return args;
-  void exitUnlessRecorded();
+  exitUnlessRecorded();
   const { front, dashboard } = await receiveSockets();
   return { ...args, ...omitUndefined({ frontFd: front?.fd, dashboardFd: dashboard?.fd }) };
 }

@@ -10,6 +10,7 @@ import {
   type NodesArguments,
   type ProcessArguments,
   type ProcessMessage,
+  untilMastersReady,
 } from "../../cluster/processes/index.ts";
 import type { ChildProcessComponent } from "../../cluster/settings/index.ts";
 import { replaceNodeLookup } from "../../lib/host/lookup/index.ts";
@@ -19,8 +20,7 @@ import type { OwnNodeArguments } from "./own-node.ts";
 
 interface StartContext {
   readonly dataDir: string;
-  /** Resolves when the parent has confirmed this process's record. It does so for hollow nodes only when the API is ready. */
-  readonly confirmed: Promise<void> | undefined;
+  readonly mastersReady: Promise<void> | undefined;
   readonly ready: () => void;
   readonly addRoutes: (routes: ControlRoutes) => void;
 }
@@ -35,11 +35,12 @@ const STARTS: Readonly<Record<ChildProcessComponent, Start>> = {
 };
 const OWN_NODE_FOLDER = "node";
 
-async function startHollowNodes(args: NodesArguments, { dataDir, confirmed, ready, addRoutes }: StartContext): Promise<void> {
+async function startHollowNodes(args: NodesArguments, { dataDir, mastersReady, ready, addRoutes }: StartContext): Promise<void> {
   // `status` would report a process that does not list its failed nodes.
   addRoutes({ "GET /nodes": () => [] });
   const { runNodes } = await import("./index.ts");
-  await confirmed;
+  await mastersReady;
+  if (args.attached && !process.connected) process.exit(0);
   return runNodes(args, ready, addRoutes, dataDir);
 }
 
@@ -65,14 +66,15 @@ async function run(file: string): Promise<void> {
   keepOwnLogShort(file);
   const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
   // A rootless node runs this program again inside its namespaces. Only the outer process is recorded.
-  const confirmed = args.isSupervised && heldNetwork() === undefined ? exitUnlessRecorded() : undefined;
+  if (args.isSupervised && heldNetwork() === undefined) exitUnlessRecorded();
+  const mastersReady = args.waitsForMasters ? untilMastersReady() : undefined;
   const routes: ControlRoutes = { "GET /ping": () => ({ pid: process.pid }) };
   if (args.socket !== undefined) await serveControl(args.socket, routes);
   const dataDir = dirname(dirname(file));
   // Use SIGTERM, as `down` does, so that a node shuts its pods down before it exits.
   watchForDirectoryRemoval(dataDir, () => process.kill(process.pid, "SIGTERM"));
   const ready = (): void => tell({ kind: "ready" });
-  await STARTS[args.component](args as never, { dataDir, confirmed, ready, addRoutes: (more) => Object.assign(routes, more) });
+  await STARTS[args.component](args as never, { dataDir, mastersReady, ready, addRoutes: (more) => Object.assign(routes, more) });
   ready();
 }
 
