@@ -8,6 +8,7 @@ import { assertDefined } from "../../../src/lib/base/index.ts";
 import { observeWholeCluster, StartedProcesses } from "../../../src/operations/observe/index.ts";
 import { restartSequentially } from "../../../src/operations/restart/in-turn.ts";
 import { readServiceProcesses } from "../../../src/operations/service/index.ts";
+import { RemoteAdmin } from "../../../src/store/etcd/rpc/client/index.ts";
 import { Workshop } from "../../kit/command-line.ts";
 import { Fleet } from "../../kit/fleet.ts";
 import { Installation } from "../../kit/installation.ts";
@@ -33,10 +34,17 @@ async function expectPauseForClients(at: Workshop): Promise<void> {
   const { hostname, port } = new URL(assertDefined(await findM1(), "m1").clientUrl);
   const client = createConnection(Number(port), hostname).on("error", () => {});
   await untilConnections(1);
+  // Masters on other machines are read over gRPC, whose own connection must not count.
+  const admin = new RemoteAdmin({ endpoints: [`http://${hostname}:${port}`], ignoreProxy: true });
+  await until("gRPC gives the same count", async () => JSON.parse((await admin.status({})).json).storeConnections === 1).finally(() =>
+    admin.close(),
+  );
+  const second = createConnection(Number(port), hostname).on("error", () => {});
+  await untilConnections(2);
   const times: number[] = [];
   const processes = ["m1", "m2"].map((name) => ({ name, restart: async () => times.push(performance.now()) }));
   await restartSequentially(processes, { dataDir, preservesQuorum: true, started: new StartedProcesses(dataDir), report: () => {} });
-  client.destroy();
+  for (const socket of [client, second]) socket.destroy();
   expect((times[1] ?? 0) - (times[0] ?? 0)).toBeGreaterThan(1_900);
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { buildProvenance, type ClusterSpec, defaultClusterSpec, resolveSpec } from "../../../src/cluster/settings/index.ts";
 import { parseClusterConfig } from "../../../src/cluster/settings/parse.ts";
-import { type PlanInput, planRestore } from "../../../src/operations/restore/plan.ts";
+import { type PlanInput, planCopy, planRestore } from "../../../src/operations/restore/plan.ts";
 
 const MASTERS = [{ name: "m1", client: "127.0.0.1:2379", peer: "127.0.0.1:2380", apiserver: "127.0.0.1:16443" }];
 function file(keys: object) {
@@ -92,4 +92,9 @@ test("a directory that runs containers without the backup's seccomp profile gets
   const { seccompDefault: _, ...withoutProfile } = spec;
   const { warnings } = planRestore({ existing: { origin: rest.origin, spec: withoutProfile }, backup: recorded({}) });
   expect(warnings).toEqual([expect.stringContaining("seccompDefault")]);
+});
+
+test("a copy has the store's settings of its backup, except for early suspicion", () => {
+  const { store } = planCopy({ backup: recorded({ store: { earlySuspicion: false, maxTxnOps: 7 } }), requested: undefined }).spec;
+  expect([store.earlySuspicion, store.txnOpsMax]).toEqual([undefined, 7]);
 });
