@@ -46,7 +46,7 @@ export function summarise(row: Row): Summary {
   const ratios = row.ours.flatMap((a, i) => (row.peer[i] === undefined || row.peer[i] === 0 ? [] : [a / (row.peer[i] as number)]));
   const [ours, peer] = [of(row.ours), of(row.peer)];
   const paired = row.figure !== "worst" && ratios.length > 0;
-  const worst = ours !== undefined && peer !== undefined ? ours / peer : undefined;
+  const worst = ours !== undefined && peer !== undefined && peer !== 0 ? ours / peer : undefined;
   const ratio = paired
     ? { median: median(ratios), low: Math.min(...ratios), high: Math.max(...ratios) }
     : worst === undefined
