@@ -30,43 +30,54 @@ const COMPACT_EVERY = 100;
 const loadFirst = () => wait(1_000 + Math.random() * 500);
 const previousProgram = ({ previous }: BenchOptions) => (previous === undefined ? undefined : join(previous, "dist/trimast.js"));
 
+/** The network has room for one cluster, so each side plays all its rounds before the other one starts. */
 export const silentLeaderBench = (options: BenchOptions): Promise<Row[]> =>
   aloneInNetwork("silent-leader", async () => {
-    const ours = [process.execPath, programPath("trimast"), "etcd", ...AS_IN_UP];
-    const field = { ours, peer: options.peerBinary === undefined ? undefined : [options.peerBinary] };
-    return toTimeRows(await alternate(field, options.pairs, (command) => silenceLeaders(command, options)));
+    const ours = await playRounds([process.execPath, programPath("trimast"), "etcd", ...AS_IN_UP], options);
+    // Only Trimast's timing depends on the delays of its start.
+    const peer = options.peerBinary === undefined ? [] : await playRounds([options.peerBinary], { ...options, settleSeconds: 0 });
+    return toTimeRows({ ours, peer });
   });
 
-async function silenceLeaders(command: readonly string[], options: BenchOptions): Promise<Times> {
+async function playRounds(command: readonly string[], options: BenchOptions): Promise<Times[]> {
   const network = new Network("direct");
-  const times = new Map<string, number>();
+  const rounds: Times[] = [];
   try {
     network.startEtcd(command);
     await network.findLeader();
     await wait(options.settleSeconds * 1_000);
-    for (const fault of FAULTS) {
-      const { leader } = await network.findLeader();
-      const survivors = MEMBERS.filter((member) => member !== leader).map(clientUrlOf);
-      const putters = survivors.map((endpoint) => new Putter(endpoint));
-      const writer = startWriter([clientUrlOf(leader), ...survivors]);
-      await loadFirst();
-      if (fault === "paused") network.signal(leader, "SIGSTOP");
-      else network.block(bothWays(leader, MEMBERS), "drop");
-      const struckMs = performance.now();
-      for (const putter of putters) putter.countFrom(struckMs);
-      times.set(`leader ${fault}, until a survivor acknowledges a put`, (await Promise.race(putters.map(({ first }) => first))) - struckMs);
-      times.set(`leader ${fault}, the gap of trimast/kv`, await writer.finish());
-      for (const putter of putters) putter.stop();
-      // After a shorter fault, the members would conclude that their leaders are often late.
-      await wait(FAULT_MS_MIN);
-      network.signal(leader, "SIGCONT");
-      network.heal();
+    while (rounds.length < options.pairs) {
+      const times = await silenceLeaders(network);
+      options.progress(`${command[0]}: ${[...times.values()].map(Math.round).join(", ")} ms`);
+      rounds.push(times);
     }
-    options.progress(`${command[0]}: ${[...times.values()].map(Math.round).join(", ")} ms`);
-    return times;
+    return rounds;
   } finally {
     await network.stop();
   }
+}
+
+async function silenceLeaders(network: Network): Promise<Times> {
+  const times = new Map<string, number>();
+  for (const fault of FAULTS) {
+    const { leader } = await network.findLeader();
+    const survivors = MEMBERS.filter((member) => member !== leader).map(clientUrlOf);
+    const putters = survivors.map((endpoint) => new Putter(endpoint));
+    const writer = startWriter([clientUrlOf(leader), ...survivors]);
+    await loadFirst();
+    if (fault === "paused") network.signal(leader, "SIGSTOP");
+    else network.block(bothWays(leader, MEMBERS), "drop");
+    const struckMs = performance.now();
+    for (const putter of putters) putter.countFrom(struckMs);
+    times.set(`leader ${fault}, until a survivor acknowledges a put`, (await Promise.race(putters.map(({ first }) => first))) - struckMs);
+    times.set(`leader ${fault}, the gap of trimast/kv`, await writer.finish());
+    for (const putter of putters) putter.stop();
+    // After a shorter fault, the members would conclude that their leaders are often late.
+    await wait(FAULT_MS_MIN);
+    network.signal(leader, "SIGCONT");
+    network.heal();
+  }
+  return times;
 }
 
 /** Writes one key after another. `finish` waits for the next success, and returns the longest time between two. */
