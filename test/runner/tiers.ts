@@ -19,9 +19,9 @@ const OWN_TIER = /^\/\/ Tier (\w+): \S/m;
 const HAS_LONG_CASES = /^import .* from "[./]+kit\/long\.ts";$/m;
 /** A file cannot take the source from the bundle if it mocks a module, or must see modules being evaluated. */
 const NEEDS_OWN_MODULES = /\bvi\.(mock|doMock|resetModules)\(/;
-/** A file needs its own process if it mocks timers, changes the environment, or measures memory. Spies are restored. */
+/** A file needs its own process if it mocks timers, changes the environment, measures memory, or reads the log of limits. Spies are restored. */
 const NEEDS_OWN_PROCESS =
-  /\bvi\.(stub|useFake)|\bfakeTime\(|liveMb|memoryUsage|heapUsed|process\.chdir|process\.env(\[[^\]]+\]|\.\w+) = |delete process\.env/;
+  /\bvi\.(stub|useFake)|\bfakeTime\(|liveMb|memoryUsage|heapUsed|process\.chdir|process\.env(\[[^\]]+\]|\.\w+) = |delete process\.env|logExceededLimits/;
 
 /** A file declares its system in a comment such as `// Needs Linux: it reads /proc.` On other systems it is only in the tier `all`. */
 const NEEDS_SYSTEM = /^\/\/ Needs (Linux|Unix): \S/m;
