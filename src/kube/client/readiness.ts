@@ -5,8 +5,9 @@ import { READINESS_POLL_MS, READINESS_TIMEOUT_MS } from "./limits.ts";
 import { type Transport, TransportError, type TransportResponse } from "./transport.ts";
 
 const OK = 200;
-/** A master of Trimast answers this header with its own name, and adds the next one while it suspects the leader of its store. */
+/** If a request has this header, a Trimast master repeats it in the response with its own name as the value. */
 export const MASTER_HEADER = "trimast-master";
+/** That response also has this header while the master suspects the leader of its store. */
 const SILENT_LEADER_HEADER = "trimast-silent-leader";
 
 export interface Readiness {

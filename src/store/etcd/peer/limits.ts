@@ -7,7 +7,7 @@ export const FRAME_BYTES_MAX = 80 * 1024 * 1024;
 /** Dialling again after a link closed: the first pause, doubled to the last. */
 export const REDIAL_MS_MIN = 10;
 export const REDIAL_MS_MAX = 500;
-/** A pre-vote or its answer waits this long for the first link to a peer. A campaign without an answer has sent a newer one by then. */
+/** A pre-vote request or response waits this long for the first link to a peer. By then, a candidate has sent a newer request. */
 export const EARLY_VOTE_MS_MAX = 100;
 export const CALLS_PENDING_MAX = 10_000;
 /** Upper limits for the key and value bytes in one snapshot chunk, and for unacknowledged chunks. A slow link uses less. */

@@ -129,7 +129,7 @@ interface Peer {
   upSinceMs: number;
   /** The last hello received from the peer's address. */
   hello: Hello | undefined;
-  /** The latest pre-votes and answers that were sent before the first link came up. */
+  /** These pre-vote requests and responses were the last to be sent before the first link came up. */
   earlyVotes?: { readonly messages: readonly Message[]; readonly atMs: number } | undefined;
   /** The start that responded to the last dial, if it contradicts the recorded one. The next hello notifies the peer of that. */
   denied?: Start | undefined;
