@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { programPath } from "../../src/cluster/processes/index.ts";
 import { DEFAULT_STORE } from "../../src/cluster/settings/index.ts";
 import { connect } from "../../src/library/entries/kv.ts";
+import { RemoteAdmin } from "../../src/store/etcd/rpc/client/index.ts";
+import { describeEvent, type MemberReport } from "../../src/store/raft/story/index.ts";
 import { wait } from "../chaos/clients.ts";
 import { bothWays, clientUrlOf, MEMBERS, Network } from "../chaos/links/network.ts";
 import { BEAT, CONFIG_MAPS, call } from "../chaos/sick/clients.ts";
@@ -186,10 +188,11 @@ export async function electionsBench(options: BenchOptions): Promise<Row[]> {
     try {
       if (previous !== undefined) systems.push(await startTrimastEtcd({ ...path, flags: [HEARTBEAT] }, previous));
       await wait(options.settleSeconds * 1_000);
-      const ended = wait(options.seconds * 1_000);
+      const [beganMs, ended] = [Date.now(), wait(options.seconds * 1_000)];
       const counting = systems.map((system) => countElections(system, bytes, ended));
       const end = begin(relays);
       const [ours, peer] = await Promise.all(counting).finally(end);
+      for (const line of await describeDecisions(systems[0] as System, beganMs)) options.progress(line);
       for (const unit of ["elections", "failed writes"] as const)
         rows.push({ name, unit, better: "lower", ours: ours ? [ours[unit]] : [], peer: peer ? [peer[unit]] : [] });
     } finally {
@@ -208,4 +211,17 @@ async function countElections(system: System, bytes: number, ended: Promise<unkn
   await ended;
   await Promise.all(writers.map((writer) => writer.finish()));
   return { elections: (await readTerm()) - firstTerm, "failed writes": writers.reduce((sum, { state }) => sum + state.failures, 0) };
+}
+
+/** A count does not say whether a suspicion, a timeout or a transfer began an election, but the members' own decisions do. */
+async function describeDecisions({ members }: System, sinceMs: number): Promise<string[]> {
+  const reports = members.map(async ({ endpoint }) => {
+    const admin = new RemoteAdmin({ endpoints: [endpoint] });
+    const { json } = await admin.raft(inTime(20_000)).finally(() => admin.close());
+    return (JSON.parse(json) as MemberReport).events;
+  });
+  const events = (await Promise.all(reports)).flat().filter(({ atMs }) => atMs >= sinceMs);
+  return events
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map((event) => `${((event.atMs - sinceMs) / 1_000).toFixed(3)} s: ${describeEvent(event)}`);
 }
