@@ -1,11 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { RESOURCES } from "../../src/kube/api/index.ts";
 import {
   ApiServers,
@@ -224,4 +225,27 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
     process.kill(pidOf(name), "SIGTERM");
     expect((await response.toArray()).join("")).toContain('"ADDED"');
   });
+});
+
+test.skipIf(process.platform === "win32")("a ready master names the paused leader that it has replaced", async () => {
+  // With this election timeout, the suspicion comes first even on a busy machine.
+  const spec = { store: { electionTimeout: "10s", earlySuspicion: true } };
+  using folder = mkdtempDisposableSync(join(tmpdir(), "trimast-suspicion-"));
+  const config = join(folder.path, "cluster.yaml");
+  writeFileSync(config, JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec }));
+  const api = await TestApi.start(3, { up: ["--config", config] });
+  onTestFinished(() => api.stop());
+  const leader = await until("there is a leader", async () => {
+    const { members } = JSON.parse(await api.trimast("status", "-o", "json")) as { members: { name: string; role: string }[] };
+    return members.find(({ role }) => role === "leader")?.name;
+  });
+  const survivor = api.servers[NAMES.findIndex((name) => name !== leader)] as string;
+  const untilNamed = (name: string | undefined) =>
+    until(`the silent leader is ${name}`, async () => {
+      const { code, headers } = await api.requestAt(survivor, "GET", "/readyz", undefined, { "trimast-master": "?" });
+      return code === 200 && headers["trimast-silent-leader"] === name;
+    });
+  await api.trimast("pause", leader);
+  await untilNamed(leader).finally(() => api.trimast("resume", leader));
+  await untilNamed(undefined);
 });

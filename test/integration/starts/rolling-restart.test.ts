@@ -30,7 +30,15 @@ async function expectPauseForClients(at: Workshop): Promise<void> {
   const findM1 = async () => (await observeWholeCluster(dataDir)).members.find(({ name }) => name === "m1");
   const untilConnections = (count: number) =>
     until(`m1 has ${count} connections`, async () => (await findM1())?.status?.storeConnections === count);
+  const timeGap = async (): Promise<number> => {
+    const times: number[] = [];
+    const processes = ["m1", "m2"].map((name) => ({ name, restart: async () => times.push(performance.now()) }));
+    await restartSequentially(processes, { dataDir, preservesQuorum: true, started: new StartedProcesses(dataDir), report: () => {} });
+    return (times[1] ?? 0) - (times[0] ?? 0);
+  };
   await untilConnections(0);
+  // A busy machine can delay one run, but a pause would delay all of them.
+  await until("a master without clients causes no pause", async () => (await timeGap()) < 1_900);
   const { hostname, port } = new URL(assertDefined(await findM1(), "m1").clientUrl);
   const client = createConnection(Number(port), hostname).on("error", () => {});
   await untilConnections(1);
@@ -41,11 +49,9 @@ async function expectPauseForClients(at: Workshop): Promise<void> {
   );
   const second = createConnection(Number(port), hostname).on("error", () => {});
   await untilConnections(2);
-  const times: number[] = [];
-  const processes = ["m1", "m2"].map((name) => ({ name, restart: async () => times.push(performance.now()) }));
-  await restartSequentially(processes, { dataDir, preservesQuorum: true, started: new StartedProcesses(dataDir), report: () => {} });
+  const gapMs = await timeGap();
   for (const socket of [client, second]) socket.destroy();
-  expect((times[1] ?? 0) - (times[0] ?? 0)).toBeGreaterThan(1_900);
+  expect(gapMs).toBeGreaterThan(1_900);
 }
 
 function up(): void {
