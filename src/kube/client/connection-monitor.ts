@@ -152,8 +152,10 @@ export class ConnectionMonitor {
     const nowMs = performance.now();
     for (const [socket, state] of this.#connections) {
       if (this.#masterOf(state) === undefined || nowMs < state.slowUntilMs) continue;
-      if (!isWaiting || state.session?.connection.streamCount === 0 || socket.bytesRead !== state.quick.bytesRead) {
-        if (state.quick.checks >= OVERDUE_AFTER_CHECKS) state.slowUntilMs = nowMs + SLOW_CONNECTION_MS;
+      const hasReceivedData = socket.bytesRead !== state.quick.bytesRead;
+      if (!isWaiting || state.session?.connection.streamCount === 0 || hasReceivedData) {
+        // Only late data shows that the connection is slow. A caller that gives up may have waited at a frozen master.
+        if (hasReceivedData && state.quick.checks >= OVERDUE_AFTER_CHECKS) state.slowUntilMs = nowMs + SLOW_CONNECTION_MS;
         state.quick = { bytesRead: socket.bytesRead, checks: 0 };
         continue;
       }

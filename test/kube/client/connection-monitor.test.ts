@@ -83,3 +83,19 @@ test("a stall that is long past does not delay the next search", async () => {
   vi.advanceTimersByTime(3 * RESPONSE_CHECK_MS);
   expect(suspicions).toEqual(["silent", "silent"]);
 });
+
+test("a request whose caller gives up at a frozen leader does not delay the failover of the next one", async () => {
+  const { server, monitor, respondAs, keepWaiting } = connected();
+  await respondAs("m1");
+  server.answers = false;
+  const abandoned = Promise.withResolvers();
+  const response = keepWaiting(abandoned.promise);
+  vi.advanceTimersByTime(3 * RESPONSE_CHECK_MS);
+  abandoned.reject(new Error("the deadline has passed"));
+  await expect(response).rejects.toThrow("deadline");
+  vi.advanceTimersByTime(RESPONSE_CHECK_MS);
+  void keepWaiting();
+  vi.advanceTimersByTime(3 * RESPONSE_CHECK_MS);
+  monitor.giveUpOverdueConnections("m1");
+  expect(monitor.hasUnresponsiveConnection).toBe(true);
+});
