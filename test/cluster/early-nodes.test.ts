@@ -3,15 +3,23 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { controlGet } from "../../src/cluster/control/index.ts";
-import { controlSocketPath, logPath } from "../../src/cluster/directory/index.ts";
+import { controlSocketPath, logPath, updateClusterFile } from "../../src/cluster/directory/index.ts";
 import { nodesPlan } from "../../src/cluster/processes/nodes.ts";
 import { startProcess } from "../../src/cluster/processes/own-processes.ts";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.ts";
+import { getProcessRef } from "../../src/lib/host/process/index.ts";
 import { until } from "../kit/until.ts";
 
-test("hollow nodes only load until the masters are ready, and begin if their parent leaves before", async () => {
+test.each([
+  { attached: false, hasMaster: true, begin: true },
+  { attached: false, hasMaster: false, begin: false },
+  { attached: true, hasMaster: true, begin: false },
+])("hollow nodes only load until the masters are ready; if their parent leaves before: %j", async ({ attached, hasMaster, begin }) => {
   const dataDir = mkdtempSync(join(tmpdir(), "early-"));
+  const masters = hasMaster ? [{ name: "m1", ...getProcessRef(process.pid) }] : [];
+  updateClusterFile(dataDir, () => ({ formatVersion: 2, spec: defaultClusterSpec(1), origin: "a test", masters }));
   const plan = nodesPlan({ first: 1, count: 1, stages: [] });
-  const nodes = startProcess({ dataDir, plan, attached: false, masters: new Promise(() => {}) });
+  const nodes = startProcess({ dataDir, plan, attached, masters: new Promise(() => {}) });
   onTestFinished(() => {
     nodes.stop();
     rmSync(dataDir, { recursive: true });
@@ -22,6 +30,6 @@ test("hollow nodes only load until the masters are ready, and begin if their par
   const readLog = () => readFileSync(logPath(dataDir, plan.name), "utf8");
   expect(readLog()).toBe("");
   nodes.release();
-  await outcome;
-  expect(readLog()).toContain("the component cannot start");
+  expect(await outcome).toContain(begin ? "code 1" : "code 0");
+  expect(readLog().includes("the component cannot start")).toBe(begin);
 });

@@ -5,6 +5,7 @@ import { watchForDirectoryRemoval } from "../../cluster/directory/index.ts";
 import {
   closeStrayDescriptors,
   exitUnlessRecorded,
+  hasLiveMasters,
   isRunningProgram,
   keepOwnLogShort,
   type NodesArguments,
@@ -40,7 +41,8 @@ async function startHollowNodes(args: NodesArguments, { dataDir, mastersReady, r
   addRoutes({ "GET /nodes": () => [] });
   const { runNodes } = await import("./index.ts");
   await mastersReady;
-  if (args.attached && !process.connected) process.exit(0);
+  // Masters exit with a parent that has not recorded them, and `status` would not show nodes that are left without them.
+  if (!process.connected && (args.attached || !hasLiveMasters(dataDir))) process.exit(0);
   return runNodes(args, ready, addRoutes, dataDir);
 }
 
