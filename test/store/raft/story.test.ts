@@ -1,7 +1,8 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { createNewsFilter } from "../../../src/cli/status/raft.ts";
 import { parseLogFields } from "../../../src/lib/host/index.ts";
 import {
+  describeEvent,
   EVENTS_MAX,
   EventHistory,
   mergeEvents,
@@ -148,4 +149,14 @@ test("--follow prints a line again when its count has settled, and every 10 s wh
   const select = createNewsFilter(new Map(), 0);
   const at = (second: number, count: number) => select(new Map([["id", `${count} times`]]), second * 1_000);
   expect([at(0, 1), at(1, 2), at(10, 3), at(11, 4), at(12, 4), at(30, 4)]).toEqual([["1 times"], [], ["3 times"], [], ["4 times"], []]);
+});
+
+test.each([
+  [["m1"], "m1"],
+  [["m1", "m2"], "m1 and m2"],
+  [["m1", "m2", "m3"], "m1, m2 and m3"],
+])("the voters %j are named without a locale, whose loading would delay a failover", (voters, text) => {
+  vi.stubGlobal("Intl", undefined);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  expect(describeEvent(event("m1", 5, { kind: "won", voters }))).toContain(text);
 });

@@ -2,11 +2,9 @@ import type { QuorumEvent } from "./events.ts";
 
 type EventOf<Kind> = Extract<QuorumEvent, { kind: Kind }>;
 
-/** The format is made on first use, because that takes 15 ms, and every program loads this file. */
-let conjunction: Intl.ListFormat | undefined;
+/** A new leader logs its voters before it contacts them. `Intl.ListFormat` would delay that by 15 to 50 ms, in which it loads its locale. */
 export function listNames(names: readonly string[]): string {
-  conjunction ??= new Intl.ListFormat("en-GB");
-  return conjunction.format(names);
+  return names.length < 2 ? names.join() : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
 const LEADER_LOSSES: Readonly<Record<EventOf<"leaderLost">["reason"], (leader: string) => string>> = {
