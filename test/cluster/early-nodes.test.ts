@@ -16,7 +16,7 @@ test.each([
   { attached: true, hasMaster: true, begin: false },
 ])("hollow nodes only load until the masters are ready; if their parent leaves before: %j", async ({ attached, hasMaster, begin }) => {
   const dataDir = mkdtempSync(join(tmpdir(), "early-"));
-  const masters = hasMaster ? [{ name: "m1", ...getProcessRef(process.pid) }] : [];
+  const masters = hasMaster ? [{ name: "m1", socket: controlSocketPath(dataDir, "m1"), ...getProcessRef(process.pid) }] : [];
   updateClusterFile(dataDir, () => ({ formatVersion: 2, spec: defaultClusterSpec(1), origin: "a test", masters }));
   const plan = nodesPlan({ first: 1, count: 1, stages: [] });
   const nodes = startProcess({ dataDir, plan, attached, masters: new Promise(() => {}) });
