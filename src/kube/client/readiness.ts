@@ -7,7 +7,7 @@ import { type Transport, TransportError, type TransportResponse } from "./transp
 const OK = 200;
 /** If a request has this header, a Trimast master repeats it in the response with its own name as the value. */
 export const MASTER_HEADER = "trimast-master";
-/** That response also has this header while the master suspects the leader of its store. */
+/** While a master suspects the leader of its store, it names that leader in this header of each response that has `MASTER_HEADER`. */
 const SILENT_LEADER_HEADER = "trimast-silent-leader";
 
 export interface Readiness {
